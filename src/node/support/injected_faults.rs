@@ -1,7 +1,8 @@
-//! Faults that the simulation of a cluster (`src/node/cluster/simulation/`) injects on purpose, to check that it
-//! detects them. Only tests can inject a fault. In all other builds, the compiler removes all code for these faults.
+//! Faults that the simulations of a cluster (`src/node/cluster/simulation/`) and of alerts
+//! (`src/node/features/paging/alerts/simulation/`) inject on purpose, to check that they detect them. Only tests can
+//! inject a fault. In all other builds, the compiler removes all code for these faults.
 
-/// A fault that tests can inject. Each one breaks a rule of the store or of the replication between nodes.
+/// A fault that tests can inject. Each one breaks a rule of the store, of the replication between nodes, or of paging.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum InjectedFault {
     /// Acknowledges a peer's events on arrival, before they are stored.
@@ -55,6 +56,36 @@ pub enum InjectedFault {
     OverlooksPauses,
     /// Counts as up to date with the events and facts alone.
     OverlooksSoftRows,
+    /// Does not store a recovery, so it is lost at a node that lacks the trigger.
+    ForgetsUnknownEnds,
+    /// Lets a recovery end an alert that was reported after it.
+    EndsLaterFirings,
+    /// Ends only the listed alerts when nothing fires in their group.
+    IgnoresGroupEnds,
+    /// Drops the recoveries of an app that is over its rate limit.
+    LimitsRecoveries,
+    /// Takes the report at one URL for a repeat of that at another.
+    IgnoresUrls,
+    /// Takes an alert whose severity has risen or fallen for a repeat.
+    IgnoresSeverities,
+    /// Takes a trigger after an hour's pause for a repeat.
+    IgnoresAlertPauses,
+    /// Takes an alert with a later start for a repeat.
+    IgnoresLaterStarts,
+    /// Gives the copies of a report at different nodes different messages.
+    CopiesPageAgain,
+    /// Leaves a page open when its twin is acknowledged.
+    TwinsStayOpen,
+    /// Tries only once to page for an alert.
+    ForgetsWaitingAlerts,
+    /// Never resolves an acknowledged page.
+    KeepsAcknowledgedPages,
+    /// Pages again after a person has resolved a page, without a later report.
+    RevivesResolvedPages,
+    /// Stops ringing for an open page after its first hour.
+    StopsAfterAnHour,
+    /// Sends each new page to a phone at once.
+    NeverCollectsPages,
 }
 
 #[cfg(not(test))]

@@ -4,10 +4,11 @@
 //! |---|---|
 //! | `0a`, group, start of the nonce, alert | a [`Record`]: this message shows this alert |
 //! | `0e`, group, scope, `until` | an [`End`]: a monitor has reported a recovery |
-//! | `0g`, group | the group's generation |
+//! | `0e`, group, start of the nonce | that a node has resolved this message's page, and not a person |
+//! | `0g`, group, URL, alert | a [`History`] |
 //! | `0g`, group, URL | [`LeftOut`] |
 //!
-//! The previous release reads and writes only the rows `alert:firing` and `alert:nonce` of a record, and passes the others on.
+//! Version 0.7.0 reads and writes only the rows `alert:firing` and `alert:nonce` of a record, and passes the others on.
 
 use std::ops::Range;
 use std::sync::LazyLock;
@@ -35,14 +36,16 @@ const UNTIL_DIGITS: u32 = 9;
 /// The bits of a [`LeftOut`] that hold its count.
 const COUNT_BITS: u32 = 20;
 
-/// The start and the sender. A closed record has `CLOSED` too, and one that the previous release has closed nothing else.
+/// The start and the sender. A closed record has `CLOSED` too, and one that 0.7.0 has closed nothing else.
 static FIRING: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("alert:firing")));
 static NONCE_TAIL: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("alert:nonce")));
 static URL: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("alert:url")));
-/// The time of the last report or of the closing, whichever is later, and one bit that is set for a report.
+/// The time of the last report or of the closing, whichever is later. Its last bit is set for a report, and the one
+/// before for a critical severity.
 static LAST: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("alert:last")));
 static ENDED: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("alert:ended")));
 static GENERATION: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("alert:generation")));
+static FELL: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("alert:fell")));
 static LEFT_OUT: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("alert:left-out")));
 
 /// One group of an app's alerts.
@@ -57,10 +60,12 @@ pub struct AlertGroup {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Record {
     pub firing: Firing,
-    /// The URL that has reported it. The previous release records none.
+    /// The URL that has reported it. Version 0.7.0 records none.
     pub url: Option<RecordedUrl>,
-    /// The time of its last report. The previous release records none.
+    /// The time of its last report. Version 0.7.0 records none.
     pub reported: Option<Ts>,
+    /// Whether its last report had the severity `critical`.
+    pub is_critical: bool,
     pub status: RecordStatus,
 }
 
@@ -76,7 +81,7 @@ pub enum RecordStatus {
     Open,
     /// One node has closed it, and another has taken a later report for a repeat. So its message may have ended.
     ReportedAfterClosing,
-    /// The previous release has closed it, which is final. Its start and its sender are lost.
+    /// Version 0.7.0 has closed it, which is final. Its start and its sender are lost.
     ClosedUntimed,
 }
 
@@ -89,6 +94,15 @@ pub struct End {
     pub until: Ts,
     /// The time of the report.
     pub at: Ts,
+}
+
+/// The past of one alert at one URL, as far as it matters after its records are closed.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct History {
+    /// It grows whenever one of the records is closed.
+    pub generation: u64,
+    /// The time of the last event whose severity did not page, or 0.
+    pub fell: Ts,
 }
 
 /// How many alerts the last report at a URL has left out.
@@ -137,9 +151,14 @@ impl AlertGroup {
         self.end_dummy(scope, start)..with_prefix(self.dummy(END_PREFIX, scope.as_str())).end
     }
 
-    /// Returns the dummy user of the generation: a number that grows whenever one of the group's alerts ends or moves.
-    pub fn generation_dummy(&self) -> Uid {
-        constant(Uid::parse(&self.dummy(GROUP_PREFIX, "")))
+    pub fn history_dummy(&self, url: &AlertKey, labels: &AlertKey) -> Uid {
+        constant(Uid::parse(
+            &(self.dummy(GROUP_PREFIX, url.as_str()) + labels.as_str()),
+        ))
+    }
+
+    pub fn resolved_by_node_dummy(&self, message: &Nonce) -> Uid {
+        constant(Uid::parse(&self.dummy(END_PREFIX, nonce_head(message))))
     }
 
     pub fn left_out_dummy(&self, url: &AlertKey) -> Uid {
@@ -156,9 +175,7 @@ impl AlertGroup {
                 CLOSED | hex(url.key.as_str()) << 1 | Seq::from(url.pages),
             )
         });
-        let reported = record
-            .reported
-            .map(|time| self.reported_row(message, labels, time));
+        let reported = self.reported_row(message, record);
         let always = [
             row(&FIRING, pack(&record.firing)),
             row(&NONCE_TAIL, nonce_tail(message)),
@@ -166,8 +183,10 @@ impl AlertGroup {
         url.into_iter().chain(reported).chain(always).collect()
     }
 
-    pub fn reported_row(&self, message: &Nonce, labels: &AlertKey, time: Ts) -> SoftRow {
-        self.record_row(message, labels, &LAST, timed(time) | 1)
+    /// Returns the row with the record's last report, if it has a time.
+    pub fn reported_row(&self, message: &Nonce, record: &Record) -> Option<SoftRow> {
+        let value = timed(record.reported?) | Seq::from(record.is_critical) << 1 | 1;
+        Some(self.record_row(message, &record.firing.labels, &LAST, value))
     }
 
     /// Returns the rows that close a record, unless it is reported at this time or later.
@@ -176,7 +195,7 @@ impl AlertGroup {
         [row(&LAST, timed(time)), row(&FIRING, CLOSED | pack(firing))]
     }
 
-    /// Returns the rows with which the previous release says that the message shows these alerts, or that they have ended.
+    /// Returns the rows with which 0.7.0 says that the message shows these alerts, or that they have ended.
     ///
     /// # Errors
     /// If the nonce is not one that a record can hold.
@@ -208,8 +227,20 @@ impl AlertGroup {
         ]
     }
 
-    pub fn generation_row(&self, generation: u64) -> SoftRow {
-        self.row(self.generation_dummy(), &GENERATION, generation)
+    pub fn generation_row(&self, url: &AlertKey, labels: &AlertKey, generation: u64) -> SoftRow {
+        self.row(self.history_dummy(url, labels), &GENERATION, generation)
+    }
+
+    pub fn fell_row(&self, url: &AlertKey, labels: &AlertKey, time: Ts) -> SoftRow {
+        self.row(
+            self.history_dummy(url, labels),
+            &FELL,
+            time.0.unsigned_abs(),
+        )
+    }
+
+    pub fn resolved_by_node_row(&self, message: &Nonce) -> SoftRow {
+        self.row(self.resolved_by_node_dummy(message), &ENDED, 1)
     }
 
     pub fn left_out_row(&self, url: &AlertKey, left_out: LeftOut) -> SoftRow {
@@ -261,7 +292,7 @@ impl Record {
         let tail = rows.get(&NONCE_TAIL).checked_sub(CLOSED)?;
         let reported = match rows.get(&LAST).checked_sub(TIMED) {
             Some(last) if last % 2 == 0 => return None,
-            last => last.map(|last| Ts((last >> 1) as i64)),
+            last => last.map(|last| Ts((last >> 2) as i64)),
         };
         let firing = rows.get(&FIRING);
         let status = match firing {
@@ -282,9 +313,15 @@ impl Record {
             firing: unpack(labels, firing % CLOSED)?,
             url,
             reported,
+            is_critical: rows.get(&LAST) & 0b10 != 0,
             status,
         };
         Some((Nonce::parse(&format!("{head}{tail:014x}")).ok()?, record))
+    }
+
+    /// Returns whether a node has ever closed the record.
+    pub fn was_closed(rows: &VersionVector) -> bool {
+        rows.get(&FIRING) >= CLOSED
     }
 
     /// Returns whether a row has this value that puts a record into the store's index.
@@ -334,8 +371,13 @@ impl LeftOut {
     }
 }
 
-pub fn read_generation(rows: &VersionVector) -> u64 {
-    rows.get(&GENERATION)
+impl History {
+    pub fn read(rows: &VersionVector) -> History {
+        History {
+            generation: rows.get(&GENERATION),
+            fell: Ts(rows.get(&FELL) as i64),
+        }
+    }
 }
 
 fn with_prefix(prefix: String) -> Range<String> {
@@ -367,7 +409,7 @@ fn milliseconds(time: Ts) -> Seq {
 }
 
 fn timed(time: Ts) -> Seq {
-    TIMED | time.clamp(Ts(0), Firing::START_MAX).0.unsigned_abs() << 1
+    TIMED | time.clamp(Ts(0), Firing::START_MAX).0.unsigned_abs() << 2
 }
 
 fn pack(firing: &Firing) -> Seq {
@@ -429,6 +471,7 @@ mod tests {
             firing: firing(),
             url,
             reported: Some(Ts(20)),
+            is_critical: true,
             status: RecordStatus::Open,
         };
         let read_after = |others: &[SoftRow]| {
@@ -458,6 +501,7 @@ mod tests {
             firing: firing(),
             url: None,
             reported: None,
+            is_critical: false,
             status: RecordStatus::Open,
         };
         let (dummy, rows) = merged(&group().record_rows(&message, &record));

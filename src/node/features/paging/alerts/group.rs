@@ -1,10 +1,10 @@
 //! All that a node has stored about one group of alerts: the input of [`decide`](super::decide::decide).
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use chat_protocol::paging::report::Report;
-use chat_protocol::register::alerts::{AlertGroup, End, LeftOut, Record, read_generation};
+use chat_protocol::register::alerts::{AlertGroup, End, History, LeftOut, Record};
 use chat_protocol::requests::{AlertKey, Firing};
 use chat_protocol::time_units::DAY_US;
 use chat_protocol::{Nonce, Ts, Uid, VersionVector};
@@ -31,11 +31,13 @@ pub(super) struct Group {
     pub messages: Vec<Message>,
     /// Those that can concern the records and the report.
     pub ends: Ends,
-    /// It is part of the nonces of new messages.
-    pub generation: u64,
+    /// Those of the records and the report, by URL and alert.
+    pub histories: Histories,
     /// That of the report's URL.
     pub left_out: LeftOut,
 }
+
+pub(super) type Histories = BTreeMap<(AlertKey, AlertKey), History>;
 
 pub(super) struct Message {
     pub nonce: Nonce,
@@ -45,8 +47,10 @@ pub(super) struct Message {
     pub records: Vec<Record>,
     /// Whether it has paged, or should.
     pub is_paging: bool,
-    /// False if only its page has arrived, so that nothing is known of its alerts.
+    /// False if none of its records has arrived whole, so that nothing is known of its alerts.
     pub is_recorded: bool,
+    /// A node has resolved its page, because none of the records that this node knew was open.
+    pub is_resolved_by_node: bool,
 }
 
 /// The message in the room.
@@ -62,9 +66,10 @@ pub(super) struct Post {
 
 #[derive(Clone, Debug)]
 pub(super) struct Page {
+    pub since: Ts,
     pub resolved_at: Option<Ts>,
     pub acknowledged_by: Option<Uid>,
-    /// The previous release has made it, and it has stopped ringing without an answer.
+    /// Version 0.7.0 has made it, and it has stopped ringing without an answer.
     pub has_stopped: bool,
     /// Whether its fact names the group.
     pub names_group: bool,
@@ -91,11 +96,18 @@ impl Group {
         }
         let mut messages = Vec::new();
         for (nonce, records) in records {
-            let is_recorded =
-                !records.is_empty() || !source.dummies_in(id.records_of(&nonce))?.is_empty();
+            let mut is_recorded = !records.is_empty();
+            if !is_recorded {
+                for dummy in source.dummies_in(id.records_of(&nonce))? {
+                    is_recorded |= Record::was_closed(&source.rows(&dummy)?);
+                }
+            }
             let (post, page) = (source.post(&nonce)?, source.page(&nonce)?);
+            let is_resolved_by_node = page.as_ref().is_some_and(|page| page.resolved_at.is_some())
+                && !source.rows(&id.resolved_by_node_dummy(&nonce))?.is_empty();
             messages.push(Message {
                 is_recorded,
+                is_resolved_by_node,
                 ..Message::new(nonce, post, page, records)
             });
         }
@@ -120,8 +132,8 @@ impl Group {
         Ok(Group {
             id: id.clone(),
             ends: Ends::load(id, recorded.chain(listed), source)?,
+            histories: load_histories(id, &messages, report, source)?,
             messages,
-            generation: read_generation(&source.rows(&id.generation_dummy())?),
             left_out,
         })
     }
@@ -147,13 +159,30 @@ impl Message {
             records,
             is_paging,
             is_recorded: true,
+            is_resolved_by_node: false,
         }
     }
 
-    /// Returns when the alert was last reported. The previous release edits a message at each report.
+    /// Returns when the alert was last reported. Version 0.7.0 edits a message at each report.
     pub(super) fn reported(&self, record: &Record, now: Ts) -> Ts {
+        self.known_report(record).unwrap_or(now)
+    }
+
+    /// Returns the time of the last report about any of its alerts, or else that of its page.
+    pub(super) fn last_report(&self) -> Option<Ts> {
+        let reports = self
+            .records
+            .iter()
+            .filter_map(|record| self.known_report(record));
+        reports.max().or(self.page.as_ref().map(|page| page.since))
+    }
+
+    fn known_report(&self, record: &Record) -> Option<Ts> {
         let changed = self.post.as_ref().map(|post| post.changed);
-        record.reported.or(changed).unwrap_or(now)
+        record
+            .reported
+            .or(changed)
+            .or(self.page.as_ref().map(|page| page.since))
     }
 
     pub(super) fn pages_for(&self, record: &Record) -> bool {
@@ -253,4 +282,35 @@ impl Ends {
     pub(super) fn times(&self) -> impl Iterator<Item = Ts> {
         self.0.values().flatten().map(|end| end.at)
     }
+}
+
+/// Returns the record's URL and alert. Version 0.7.0 records no URL.
+pub(super) fn url_and_alert(record: &Record) -> Option<(AlertKey, AlertKey)> {
+    Some((
+        record.url.as_ref()?.key.clone(),
+        record.firing.labels.clone(),
+    ))
+}
+
+fn load_histories(
+    id: &AlertGroup,
+    messages: &[Message],
+    report: Option<&Report>,
+    source: &impl Source,
+) -> Result<Histories, StoreError> {
+    let records = messages.iter().flat_map(|message| &message.records);
+    let mut keys = BTreeSet::from_iter(records.filter_map(url_and_alert));
+    if let Some(report) = report {
+        keys.extend(
+            report
+                .alerts
+                .iter()
+                .map(|alert| (report.url.clone(), alert.key.clone())),
+        );
+    }
+    let read = |(url, labels): (AlertKey, AlertKey)| {
+        let rows = source.rows(&id.history_dummy(&url, &labels))?;
+        Ok(((url, labels), History::read(&rows)))
+    };
+    keys.into_iter().map(read).collect()
 }

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use chat_protocol::paging::report::{Report, ReportKind};
-use chat_protocol::register::alerts::{AlertGroup, LeftOut, Record, RecordStatus};
+use chat_protocol::paging::report::Report;
+use chat_protocol::register::alerts::{AlertGroup, History, LeftOut, Record, RecordStatus};
 use chat_protocol::requests::Firing;
 use chat_protocol::time_units::DAY_US;
 use chat_protocol::{MessageId, Nonce, Ts, Uid, VersionVector};
@@ -43,25 +43,37 @@ impl Stored<'_> {
             .filter_map(|page| page.resolved_at)
             .max()
             .unwrap_or_default();
-        let has_ended =
-            report.is_some_and(|report| !report.is_firing() && report.kind != ReportKind::Loose);
-        let ended = pages
+        // Without a report, a decision would take their unreadable messages for expired ones.
+        let unresolved = pages
             .iter()
-            .filter(|page| has_ended && !page.is_resolved())
-            .map(|page| {
-                let unresolved = Page {
-                    resolved_at: None,
-                    acknowledged_by: None,
-                    has_stopped: false,
-                    names_group: true,
-                };
-                Message::new(page.id.nonce(), None, Some(unresolved), Vec::new())
-            });
+            .filter(|page| report.is_some() && !page.is_resolved());
+        let messages = unresolved.map(|urgent| {
+            let page = Page {
+                since: urgent.since,
+                resolved_at: None,
+                acknowledged_by: None,
+                has_stopped: false,
+                names_group: true,
+            };
+            Message {
+                is_recorded: false,
+                ..Message::new(urgent.id.nonce(), None, Some(page), Vec::new())
+            }
+        });
+        let generation = last_resolved.0.max(now.0 - now.0 % DAY_US).unsigned_abs();
+        let history = History {
+            generation,
+            ..History::default()
+        };
+        let histories = report.into_iter().flat_map(|report| {
+            let alerts = report.alerts.iter();
+            alerts.map(move |alert| ((report.url.clone(), alert.key.clone()), history))
+        });
         Group {
             id: self.group.clone(),
-            messages: ended.collect(),
+            messages: messages.collect(),
             ends: Ends::default(),
-            generation: last_resolved.0.max(now.0 - now.0 % DAY_US).unsigned_abs(),
+            histories: histories.collect(),
             left_out: LeftOut {
                 count: report.map_or(0, |report| report.left_out),
                 at: now,
@@ -126,6 +138,7 @@ impl Source for Stored<'_> {
             return Ok(None);
         };
         let mut page = Page {
+            since: urgent.since,
             resolved_at: urgent.resolved_at,
             acknowledged_by: None,
             has_stopped: false,
@@ -155,7 +168,7 @@ impl Source for Stored<'_> {
     }
 }
 
-/// Returns the group's open records as the previous release sees them, by their messages.
+/// Returns the group's open records as 0.7.0 sees them, by their messages.
 pub(in crate::features::paging) fn open_firings(
     reader: &Reader,
     group: &AlertGroup,

@@ -26,6 +26,7 @@ use super::rhythm::{long_round, round_at, start_of_round};
 use crate::clock::{AGREEMENT_US, unless_future};
 use crate::job_order::{JobOrder, Order, after};
 use crate::notify::{FailureKind, Waits};
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 #[derive(Default)]
 pub(crate) struct Pager {
@@ -166,13 +167,17 @@ impl Pager {
             let is_over = messages
                 .get(&page.id)
                 .is_some_and(|paged| paged.acknowledged_by.is_some() || paged.is_resolved);
-            !is_over
+            let gives_up = is_injected(InjectedFault::StopsAfterAnHour)
+                && round_at(page.since, waits, now) >= URGENT_ROUNDS;
+            !is_over && !gives_up
         });
         // The first page goes out at once. The more pages the person has left open, the longer new ones are collected.
         let open = bundle
             .pages
             .iter()
-            .filter(|page| progress(page).rounds > 0)
+            .filter(|page| {
+                progress(page).rounds > 0 && !is_injected(InjectedFault::NeverCollectsPages)
+            })
             .count();
         let collecting = (waits.idle * open as u32)
             .min(waits.room)

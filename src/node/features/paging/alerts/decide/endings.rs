@@ -1,12 +1,17 @@
 //! Ends the messages that have no alert left: gives them their last text, and resolves their pages.
 
-use chat_protocol::Ts;
 use chat_protocol::paging::report::Alert;
+use chat_protocol::time_units::DAY_US;
 
 use super::listing::Listing;
-use super::{Cause, Draft, PageChange, PostChange, identity};
+use super::{Cause, Draft, PageChange, PostChange, identity, is_recent};
+use crate::features::paging::alerts::group::Message;
 use crate::features::paging::alerts::headings::{self, mention_line};
 use crate::features::paging::alerts::text;
+use crate::support::injected_faults::{InjectedFault, is_injected};
+
+/// The records of an alert without a page are closed after so long without a report, so that no group grows for good.
+const FORGOTTEN_US: i64 = 30 * DAY_US;
 
 impl Draft {
     pub(super) fn end_messages(&mut self, listing: Option<&Listing<'_>>) {
@@ -19,6 +24,8 @@ impl Draft {
                 // Without a cause, another node has closed the records before it knew of the page, or has failed then.
                 let left_open = message.has_unresolved_page().then_some(Cause::Recovered);
                 ended.extend(cause.or(left_open).map(|cause| (index, cause)));
+            } else if listing.is_some_and(|listing| ends_unrecorded_page(listing, message)) {
+                ended.push((index, Cause::Recovered));
             } else if is_deleted && message.has_unresolved_page() {
                 self.changes.pages.push(PageChange::Resolve {
                     message: message.nonce.clone(),
@@ -31,16 +38,14 @@ impl Draft {
         // If nothing fires, one message shows the whole report.
         let mut unshown = listing.filter(|listing| !listing.report.is_firing());
         for (index, cause) in ended {
-            self.close(index, |_, _| Some((Cause::Vanished, Ts(0))));
+            self.close_remaining(index);
             let message = &self.messages[index];
-            if message.has_unresolved_page() {
-                let continued = cause == Cause::Moved;
-                self.changes.pages.push(PageChange::Resolve {
-                    message: message.nonce.clone(),
-                    continued,
-                });
+            let is_kept = is_injected(InjectedFault::KeepsAcknowledgedPages)
+                && message.acknowledged_by().is_some();
+            if message.has_unresolved_page() && !is_kept {
+                self.resolve(index, cause == Cause::Moved);
             }
-            if let Some(post) = message.shown() {
+            if let Some(post) = self.messages[index].shown() {
                 let shows_report = unshown
                     .take_if(|listing| self.concerns(listing, index))
                     .is_some();
@@ -62,6 +67,50 @@ impl Draft {
             let text = listing.text("", &text::whole_report(listing.report, None, ""));
             self.changes.posts.push(PostChange::Send { message, text });
         }
+    }
+
+    /// Resolves the pages whose messages have expired. Their records stay open: if this node only lags behind, another
+    /// one pages again for them.
+    pub(super) fn resolve_expired(&mut self) {
+        for index in 0..self.messages.len() {
+            let message = &self.messages[index];
+            let has_expired = message.post.is_none() && !is_recent(message, self.now);
+            let has_ended = message.is_recorded && message.deciding_records().next().is_none();
+            if has_expired && message.has_unresolved_page() && !has_ended {
+                self.resolve(index, true);
+            }
+        }
+    }
+
+    /// The messages keep their texts, because nothing says that their alerts have ended.
+    pub(super) fn forget_old_records(&mut self) {
+        for index in 0..self.messages.len() {
+            let message = &self.messages[index];
+            let waits = message.is_paging && message.page.is_none() && message.shown().is_some();
+            let is_old = message
+                .last_report()
+                .is_some_and(|time| time.0 < self.now.0 - FORGOTTEN_US);
+            if is_old && !waits && !message.has_unresolved_page() {
+                self.close_remaining(index);
+            }
+        }
+    }
+
+    /// Closes each of the message's records as of its last report.
+    fn close_remaining(&mut self, index: usize) {
+        self.close(index, |_, record| {
+            Some((Cause::Vanished, record.reported.unwrap_or_default()))
+        });
+    }
+
+    fn resolve(&mut self, index: usize, continued: bool) {
+        let message = self.messages[index].nonce.clone();
+        self.changes
+            .rows
+            .push(self.id.resolved_by_node_row(&message));
+        self.changes
+            .pages
+            .push(PageChange::Resolve { message, continued });
     }
 
     /// Returns whether the report is about the alerts that have just left the message. Others may share its group's key.
@@ -123,4 +172,16 @@ impl Draft {
             .filter(|alert| !alert.is_firing())
             .max_by_key(|alert| alert.order())
     }
+}
+
+/// A damaged database stores no records. Such a page ends when nothing fires in its group any more.
+fn ends_unrecorded_page(listing: &Listing<'_>, message: &Message) -> bool {
+    let Some(page) = message.page.as_ref().filter(|_| !message.is_recorded) else {
+        return false;
+    };
+    let is_covered = listing.report.is_event() || listing.complete_until >= Some(page.since);
+    !listing.report.is_firing()
+        && page.resolved_at.is_none()
+        && page.since < listing.at
+        && is_covered
 }

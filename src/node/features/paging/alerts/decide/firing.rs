@@ -16,6 +16,7 @@ use super::merged::has_fired_again;
 use super::{Cause, Draft, PageChange, identity};
 use crate::features::paging::alerts::group::{Ends, Message};
 use crate::features::paging::alerts::text;
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// An alert without a start that is reported after so long a pause is a new firing. Otherwise one lost recovery would
 /// keep an acknowledged alert from ever paging again.
@@ -27,20 +28,22 @@ const COPY_WITHIN_US: i64 = 60_000_000;
 /// A message whose alerts are all missing ends after a day, so that a group which always fires collects none.
 const STALE_US: i64 = DAY_US;
 
-/// A repeat that changes no text edits its message this often, because the previous release finds pauses by the edits.
+/// A repeat that changes no text edits its message this often, because 0.7.0 finds pauses by the edits.
 const EDIT_INTERVAL_US: i64 = PAUSE_US / 4;
 
 impl Draft {
     pub(super) fn take_firing(&mut self, listing: &Listing<'_>, ends: &Ends, left_out: LeftOut) {
         self.adopt_records(listing);
+        self.note_fall(listing);
         // A new alert that the report leaves out shows only in their number.
         let mut has_grown = self.note_left_out(listing, left_out);
         let mut stopped = BTreeSet::new();
         let mut repeated = Vec::new();
         for index in (0..self.messages.len()).rev() {
             let message = &self.messages[index];
-            let is_outgrown =
-                listed(listing, message).next().is_some() && std::mem::take(&mut has_grown);
+            // Only the newest message of the report's alerts makes way.
+            let is_outgrown = has_grown && listed(listing, message).next().is_some();
+            has_grown &= !is_outgrown;
             if message.over_since().is_none()
                 && message.page.as_ref().is_some_and(|page| page.has_stopped)
             {
@@ -68,9 +71,9 @@ impl Draft {
         }
     }
 
-    /// Gives the records of the previous release the URL that reports them.
+    /// Gives the records of 0.7.0 the URL that reports them.
     fn adopt_records(&mut self, listing: &Listing<'_>) {
-        // That release edits only one of the group's messages at each report.
+        // That version edits only one of the group's messages at each report.
         let of_report = self
             .messages
             .iter()
@@ -95,9 +98,22 @@ impl Draft {
                     pages,
                 });
                 record.reported = Some(reported);
+                record.is_critical = is_critical(alert);
                 self.changes
                     .rows
                     .extend(self.id.record_rows(&message.nonce, record));
+            }
+        }
+    }
+
+    /// Only an event's severity can change. A node that has missed this report learns from the row that a later one is a rise.
+    fn note_fall(&mut self, listing: &Listing<'_>) {
+        let report = listing.report;
+        if report.is_event() && !report.urgent.is_empty() {
+            for alert in listing.firing().filter(|alert| !alert.pages) {
+                self.changes
+                    .rows
+                    .push(self.id.fell_row(&report.url, &alert.key, listing.at));
             }
         }
     }
@@ -130,9 +146,14 @@ impl Draft {
     ) {
         let now = self.now;
         let moved = (Cause::Moved, listing.at);
-        self.close(index, |message, record| {
-            let alert = own_alert(listing, message, record)?;
-            (is_outgrown || !is_repeat(listing, message, record, alert, ends, now)).then_some(moved)
+        let message = &self.messages[index];
+        let replaced = listed(listing, message).filter(|(record, alert)| {
+            (is_outgrown && message.reported(record, now) <= listing.at)
+                || !self.is_repeat(listing, message, record, alert, ends)
+        });
+        let replaced = BTreeSet::from_iter(replaced.map(|(_, alert)| &alert.key));
+        self.close(index, |_, record| {
+            replaced.contains(&record.firing.labels).then_some(moved)
         });
         // Alerts of lower severity join a page, but no page gets a text that has only those.
         let message = &self.messages[index];
@@ -143,6 +164,45 @@ impl Draft {
                 own_alert(listing, message, record).map(|_| moved)
             });
         }
+    }
+
+    /// Returns whether the report only repeats what the message has announced.
+    fn is_repeat(
+        &self,
+        listing: &Listing<'_>,
+        message: &Message,
+        record: &Record,
+        alert: &Alert,
+        ends: &Ends,
+    ) -> bool {
+        let firing = listing.report.firing(alert);
+        // Alertmanager may move the start of an alert back, so only a later start is another firing.
+        if !firing.is_undated() && firing.start > record.firing.start {
+            return is_injected(InjectedFault::IgnoresLaterStarts);
+        }
+        let reported = message.reported(record, self.now);
+        if reported > listing.at || message.over_since() > Some(listing.at) {
+            // A later report or a person has decided since.
+            return true;
+        }
+        let Some(post) = &message.post else {
+            return false;
+        };
+        let has_paused = alert.start.is_none() && listing.at.0 - reported.0 > PAUSE_US;
+        let is_copy = listing.at.0 - post.sent.0 <= COPY_WITHIN_US
+            && (reported == listing.at || message.acknowledged_by().is_none());
+        let has_stopped = alert.pages && message.page.as_ref().is_some_and(|page| page.has_stopped);
+        let has_risen =
+            alert.pages && is_critical(alert) && !record.is_critical && record.url.is_some();
+        record.status == RecordStatus::Open
+            && !has_risen
+            && message.over_since().is_none()
+            && (message.pages_for(record) == alert.pages
+                || is_injected(InjectedFault::IgnoresSeverities))
+            && (is_copy || listing.report.kind != ReportKind::KeylessEvent)
+            && (!has_paused || is_injected(InjectedFault::IgnoresAlertPauses))
+            && !has_stopped
+            && !has_fired_again(message, record, ends, &self.histories, self.now)
     }
 
     /// A missing alert may be silenced for a moment. So it ends its message only with another one, or after a day.
@@ -181,6 +241,7 @@ impl Draft {
                 pages: alert.pages,
             }),
             reported: Some(listing.at),
+            is_critical: is_critical(alert),
             status: RecordStatus::Open,
         }));
         let paging = Vec::from_iter(news.iter().filter(|alert| alert.pages));
@@ -206,9 +267,17 @@ impl Draft {
             &text::whole_report(listing.report, Some(leading), ""),
         );
         let firings = identity(records.iter().map(|record| &record.firing));
-        let generation = self.next_generation();
+        let url = &listing.report.url;
+        let generations = records
+            .iter()
+            .map(|record| self.generation(url, &record.firing));
+        let mut generation = generations.fold(0, u64::wrapping_add);
+        if is_injected(InjectedFault::CopiesPageAgain) {
+            generation = self.now.0.unsigned_abs();
+        }
+        let critical = records.iter().filter(|record| record.is_critical).count();
         let nonce = self.send(
-            &format!("{} {generation} {firings}", listing.report.url.as_str()),
+            &format!("{} {generation} {critical} {firings}", url.as_str()),
             text,
             records,
         );
@@ -257,51 +326,24 @@ impl Draft {
         let message = &mut self.messages[index];
         for place in 0..message.records.len() {
             let record = &message.records[place];
-            if own_alert(listing, message, record).is_some() && record.reported < Some(listing.at) {
-                self.changes.rows.push(self.id.reported_row(
-                    &message.nonce,
-                    &record.firing.labels,
-                    listing.at,
-                ));
-                message.records[place].reported = Some(listing.at);
+            let alert = own_alert(listing, message, record);
+            if let Some(alert) = alert.filter(|_| record.reported < Some(listing.at)) {
+                let record = &mut message.records[place];
+                record.reported = Some(listing.at);
+                record.is_critical = is_critical(alert);
+                self.changes
+                    .rows
+                    .extend(self.id.reported_row(&message.nonce, record));
             }
         }
     }
 }
 
-/// Returns whether the report only repeats what the message has announced.
-fn is_repeat(
-    listing: &Listing<'_>,
-    message: &Message,
-    record: &Record,
-    alert: &Alert,
-    ends: &Ends,
-    now: Ts,
-) -> bool {
-    let firing = listing.report.firing(alert);
-    // Alertmanager may move the start of an alert back, so only a later start is another firing.
-    if !firing.is_undated() && firing.start > record.firing.start {
-        return false;
-    }
-    let Some(post) = &message.post else {
-        return false;
-    };
-    let reported = message.reported(record, now);
-    if reported > listing.at || message.over_since() > Some(listing.at) {
-        // A later report or a person has decided since.
-        return true;
-    }
-    let has_paused = alert.start.is_none() && listing.at.0 - reported.0 > PAUSE_US;
-    let is_copy = listing.at.0 - post.sent.0 <= COPY_WITHIN_US
-        && (reported == listing.at || message.acknowledged_by().is_none());
-    let has_stopped = alert.pages && message.page.as_ref().is_some_and(|page| page.has_stopped);
-    record.status == RecordStatus::Open
-        && message.over_since().is_none()
-        && message.pages_for(record) == alert.pages
-        && (is_copy || listing.report.kind != ReportKind::KeylessEvent)
-        && !has_paused
-        && !has_stopped
-        && !has_fired_again(message, record, ends, now)
+fn is_critical(alert: &Alert) -> bool {
+    alert
+        .labels
+        .get("severity")
+        .is_some_and(|severity| severity.eq_ignore_ascii_case("critical"))
 }
 
 /// Returns the message's records of the report's URL whose alerts the report lists as firing.

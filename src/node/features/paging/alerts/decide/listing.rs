@@ -12,6 +12,7 @@ use chat_protocol::requests::{AlertKey, Firing};
 use super::Reported;
 use crate::features::paging::alerts::group::{Group, Message};
 use crate::features::paging::alerts::headings::{mention_line, mentions_of};
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 pub(super) struct Listing<'a> {
     pub report: &'a Report,
@@ -69,7 +70,9 @@ impl<'a> Listing<'a> {
                 .collect(),
             newest,
         };
-        listing.ends = listing.read_ends(known.into_iter().map(|(firing, _)| firing));
+        if !(reported.only_ends && is_injected(InjectedFault::LimitsRecoveries)) {
+            listing.ends = listing.read_ends(known.into_iter().map(|(firing, _)| firing));
+        }
         listing
     }
 
@@ -92,10 +95,10 @@ impl<'a> Listing<'a> {
         alert.is_firing() || self.stand_in == Some(&alert.key)
     }
 
-    /// Returns whether the record is from the report's URL. For the previous release, only its message can tell.
+    /// Returns whether the record is from the report's URL. For 0.7.0, only its message can tell.
     pub(super) fn has_url_of(&self, message: &Message, record: &Record) -> bool {
         match (&record.url, message.shown()) {
-            (Some(url), _) => url.key == self.report.url,
+            (Some(url), _) => url.key == self.report.url || is_injected(InjectedFault::IgnoresUrls),
             (None, Some(post)) if message.is_paging => {
                 mention_line(&post.text).eq_ignore_ascii_case(&self.mentions)
             }
@@ -136,7 +139,8 @@ impl<'a> Listing<'a> {
                 at: self.at,
             }
         }));
-        if let Some(until) = self.complete_until.filter(|_| !self.report.is_firing()) {
+        let ends_group = !self.report.is_firing() && !is_injected(InjectedFault::IgnoresGroupEnds);
+        if let Some(until) = self.complete_until.filter(|_| ends_group) {
             ends.extend(self.senders.iter().map(|sender| End {
                 firing: Firing {
                     labels: End::whole_group(*sender),

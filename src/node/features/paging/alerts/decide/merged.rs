@@ -3,7 +3,7 @@
 //! Invariant: a firing alert keeps a record with the time of its last report. A record is closed in favour of another
 //! only by giving that one a later time, so two nodes that choose differently do not close both.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use chat_protocol::Ts;
 use chat_protocol::limits::CLOCK_AHEAD_MAX_US;
@@ -11,9 +11,10 @@ use chat_protocol::register::alerts::{Record, RecordStatus};
 use chat_protocol::requests::{AlertKey, Firing};
 
 use super::firing::PAUSE_US;
-use super::{Cause, Draft, PageChange, identity};
-use crate::features::paging::alerts::group::{Ends, Message};
+use super::{Cause, Draft, PageChange, history, identity};
+use crate::features::paging::alerts::group::{Ends, Histories, Message, url_and_alert};
 use crate::features::paging::alerts::headings;
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// A record is closed one microsecond after its last report, and its heir gets this much more than that report.
 const HANDED_ON_US: i64 = 2;
@@ -22,6 +23,18 @@ const HANDED_ON_US: i64 = 2;
 type Siblings = BTreeMap<(AlertKey, AlertKey), Vec<(usize, Record)>>;
 
 impl Draft {
+    /// Closes the paging records whose severity has fallen at another node.
+    pub(super) fn close_fallen(&mut self) {
+        let histories = std::mem::take(&mut self.histories);
+        for index in 0..self.messages.len() {
+            self.close(index, |message, record| {
+                let fell = fell(record, &histories).filter(|fell| Some(*fell) > record.reported)?;
+                message.post.is_some().then_some((Cause::Moved, fell))
+            });
+        }
+        self.histories = histories;
+    }
+
     pub(super) fn settle_merged(&mut self, ends: &Ends) {
         for siblings in self
             .siblings()
@@ -47,7 +60,7 @@ impl Draft {
                 continue;
             };
             let twins_of = |record: &Record| {
-                let all = sibling_key(record)
+                let all = url_and_alert(record)
                     .and_then(|key| siblings.get(&key))
                     .into_iter()
                     .flatten();
@@ -56,6 +69,7 @@ impl Draft {
                         && twin.reported < Some(Ts(post.sent.0 - PAUSE_US));
                     *other != index
                         && pages(twin)
+                        && (twin.is_critical || !record.is_critical)
                         && twin.firing.has_same_start(&record.firing)
                         && !has_paused
                 });
@@ -66,7 +80,10 @@ impl Draft {
                 )
             };
             let twins = Vec::from_iter(message.deciding_records().map(twins_of));
-            if twins.is_empty() || twins.iter().any(Vec::is_empty) {
+            if twins.is_empty()
+                || twins.iter().any(Vec::is_empty)
+                || is_injected(InjectedFault::TwinsStayOpen)
+            {
                 continue;
             }
             let takers = twins
@@ -96,7 +113,7 @@ impl Draft {
             .filter(|(_, message)| message.post.is_some())
         {
             for record in &message.records {
-                if let Some(key) = sibling_key(record) {
+                if let Some(key) = url_and_alert(record) {
                     all.entry(key).or_default().push((index, record.clone()));
                 }
             }
@@ -108,7 +125,13 @@ impl Draft {
     fn close_outdated(&mut self, mut siblings: Vec<(usize, Record)>, ends: &Ends) {
         for (index, record) in siblings.clone() {
             let is_stranded = |index: usize, record: &Record| {
-                is_stranded(&self.messages[index], record, ends, self.now)
+                is_stranded(
+                    &self.messages[index],
+                    record,
+                    ends,
+                    &self.histories,
+                    self.now,
+                )
             };
             let replaces = |(other, heir): &(usize, Record)| {
                 if *other == index || !is_same_alert(&record.firing, &heir.firing) {
@@ -144,9 +167,7 @@ impl Draft {
     fn replace_record(&mut self, index: usize, record: &Record) {
         let message = &mut self.messages[index];
         let labels = &record.firing.labels;
-        let row = record
-            .reported
-            .map(|time| self.id.reported_row(&message.nonce, labels, time));
+        let row = self.id.reported_row(&message.nonce, record);
         self.changes.rows.extend(row);
         if let Some(own) = message
             .records
@@ -158,22 +179,23 @@ impl Draft {
     }
 
     /// Gives a new page to the alerts that were reported after their page had ended. A stranded alert that does not page
-    /// gets a message at its next report.
+    /// keeps its record, which may show that its severity has fallen, and gets a message at its next report.
     fn revive(&mut self, index: usize, ends: &Ends) {
-        let now = self.now;
+        let message = &self.messages[index];
+        let stranded = message.records.iter().filter(|record| {
+            pages(record) && is_stranded(message, record, ends, &self.histories, self.now)
+        });
+        let stranded = BTreeSet::from_iter(stranded.map(|record| record.firing.labels.clone()));
         let mut revived = Vec::new();
-        self.close(index, |message, record| {
+        self.close(index, |_, record| {
             let reported = record
                 .reported
-                .filter(|_| is_stranded(message, record, ends, now))?;
-            if pages(record) {
-                let reported = Some(Ts(reported.0 + HANDED_ON_US));
-                revived.push(Record {
-                    reported,
-                    status: RecordStatus::Open,
-                    ..record.clone()
-                });
-            }
+                .filter(|_| stranded.contains(&record.firing.labels))?;
+            revived.push(Record {
+                reported: Some(Ts(reported.0 + HANDED_ON_US)),
+                status: RecordStatus::Open,
+                ..record.clone()
+            });
             Some((Cause::Moved, reported))
         });
         let message = &self.messages[index];
@@ -185,39 +207,53 @@ impl Draft {
     }
 }
 
-/// Returns whether the alert has ended since its message was sent, and was then reported to a node that did not know.
+/// Returns whether the alert has ended or fallen since its message was sent, and was then reported to a node that did not know.
 /// That is a new firing, which the message's acknowledgement must not silence.
-pub(super) fn has_fired_again(message: &Message, record: &Record, ends: &Ends, now: Ts) -> bool {
-    let (Some(post), Some(ended)) = (&message.post, ends.ended_at(&record.firing)) else {
+pub(super) fn has_fired_again(
+    message: &Message,
+    record: &Record,
+    ends: &Ends,
+    histories: &Histories,
+    now: Ts,
+) -> bool {
+    let ended = ends.ended_at(&record.firing).max(fell(record, histories));
+    let (Some(post), Some(ended)) = (&message.post, ended) else {
         return false;
     };
     // An end just before the message may have a later time, if another clock has dated it.
     pages(record) && ended.0 > post.sent.0 + CLOCK_AHEAD_MAX_US && ended <= now
 }
 
-/// Returns whether the alert was reported after its message had stopped standing for it.
-fn is_stranded(message: &Message, record: &Record, ends: &Ends, now: Ts) -> bool {
+/// Returns whether the alert was reported after its message had stopped standing for it, or a node has resolved its page
+/// without knowing of it.
+fn is_stranded(
+    message: &Message,
+    record: &Record,
+    ends: &Ends,
+    histories: &Histories,
+    now: Ts,
+) -> bool {
     let (Some(_), Some(reported)) = (&message.post, record.reported) else {
         return false;
     };
     // A time in the future would be later than the end of each further page too.
-    let was_over = message
-        .over_since()
-        .is_some_and(|over| over < reported && reported <= now);
+    let was_over = message.over_since().is_some_and(|over| {
+        (over < reported || is_injected(InjectedFault::RevivesResolvedPages)) && reported <= now
+    });
     record.status == RecordStatus::ReportedAfterClosing
+        || message.is_resolved_by_node
         || was_over
-        || has_fired_again(message, record, ends, now)
+        || has_fired_again(message, record, ends, histories, now)
+}
+
+/// Returns when the severity of a paging alert was last too low to page at its URL.
+fn fell(record: &Record, histories: &Histories) -> Option<Ts> {
+    let fell = history(histories, &url_and_alert(record)?).fell;
+    (pages(record) && fell > Ts(0)).then_some(fell)
 }
 
 fn is_same_alert(one: &Firing, other: &Firing) -> bool {
     one.sender == other.sender || one.has_same_start(other)
-}
-
-fn sibling_key(record: &Record) -> Option<(AlertKey, AlertKey)> {
-    Some((
-        record.firing.labels.clone(),
-        record.url.as_ref()?.key.clone(),
-    ))
 }
 
 fn pages(record: &Record) -> bool {

@@ -20,14 +20,17 @@ mod tests;
 use std::collections::BTreeMap;
 
 use chat_protocol::paging::report::Report;
-use chat_protocol::register::alerts::{AlertGroup, End, NONCE_DIGITS, Record, RecordStatus};
-use chat_protocol::requests::Firing;
+use chat_protocol::register::alerts::{
+    AlertGroup, End, History, NONCE_DIGITS, Record, RecordStatus,
+};
+use chat_protocol::requests::{AlertKey, Firing};
 use chat_protocol::soft::SoftRow;
 use chat_protocol::time_units::DAY_US;
 use chat_protocol::{Nonce, Ts, Uid};
 
 use self::listing::Listing;
-use super::group::{Ends, Group, Message, Post};
+use super::group::{Ends, Group, Histories, Message, Post, url_and_alert};
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// A report counts as this much later than a stored time that a faster clock has given.
 const AFTER_FUTURE_US: i64 = 1000;
@@ -102,7 +105,9 @@ struct Draft {
     messages: Vec<Message>,
     /// The alerts that this decision has closed, by the index of their message.
     closed: BTreeMap<usize, Vec<(Firing, Cause)>>,
-    generation: u64,
+    histories: Histories,
+    /// The firings that this decision has closed, by URL and alert. Each of these begins its next generation.
+    outdated: BTreeMap<(AlertKey, AlertKey), Vec<Firing>>,
     has_new_end: bool,
     /// The new message, if it only replaces pages that have stopped.
     continuing: Option<Nonce>,
@@ -117,14 +122,15 @@ pub(super) fn decide(group: Group, reported: Option<&Reported<'_>>, now: Ts) -> 
         id,
         messages,
         mut ends,
-        generation,
+        histories,
         left_out,
     } = group;
     let mut draft = Draft {
         id,
         messages,
         closed: BTreeMap::new(),
-        generation,
+        histories,
+        outdated: BTreeMap::new(),
         has_new_end: false,
         continuing: None,
         changes: Changes::default(),
@@ -134,21 +140,30 @@ pub(super) fn decide(group: Group, reported: Option<&Reported<'_>>, now: Ts) -> 
         draft.add_end(&mut ends, end.clone());
     }
     draft.close_ended(&ends);
+    draft.close_fallen();
     if let Some(listing) = listing.as_ref().filter(|listing| !listing.only_ends) {
         draft.take_firing(listing, &ends, left_out);
     }
     draft.settle_merged(&ends);
     draft.end_messages(listing.as_ref());
+    if listing.is_none() {
+        draft.resolve_expired();
+    }
+    draft.forget_old_records();
     draft.begin_pages();
     draft.share_acknowledgements();
-    if draft.next_generation() != generation {
-        let row = draft.id.generation_row(draft.next_generation());
+    for key @ (url, labels) in draft.outdated.keys() {
+        let row =
+            draft
+                .id
+                .generation_row(url, labels, history(&draft.histories, key).generation + 1);
         draft.changes.rows.push(row);
     }
     draft.changes
 }
 
-/// A stored time in the future is from a faster clock. This node has it already, so it came before the report.
+/// A stored time in the future is from a faster clock. This node has it already, so it came before the report, unless the
+/// report has waited for longer than that clock is known to be ahead.
 fn report_time(group: &Group, report: &Report, now: Ts) -> Ts {
     let of_messages = group.messages.iter().flat_map(|message| {
         let reported = message
@@ -157,15 +172,10 @@ fn report_time(group: &Group, report: &Report, now: Ts) -> Ts {
             .map(|record| message.reported(record, now));
         reported.chain(message.over_since())
     });
-    let future = of_messages
-        .chain(group.ends.times())
-        .filter(|time| *time > now)
-        .max();
-    let after_future = future.map(|time| Ts(time.0 + AFTER_FUTURE_US));
-    report
-        .time
-        .unwrap_or(now)
-        .max(after_future.unwrap_or_default())
+    let time = report.time.unwrap_or(now);
+    let latest = of_messages.chain(group.ends.times()).max();
+    let future = latest.filter(|latest| latest.0 - now.0 > (now.0 - time.0).max(0));
+    future.map_or(time, |future| time.max(Ts(future.0 + AFTER_FUTURE_US)))
 }
 
 impl PageChange {
@@ -181,7 +191,9 @@ impl PageChange {
 
 impl Draft {
     fn add_end(&mut self, ends: &mut Ends, end: End) {
-        self.changes.rows.extend(self.id.end_rows(&end));
+        if !is_injected(InjectedFault::ForgetsUnknownEnds) {
+            self.changes.rows.extend(self.id.end_rows(&end));
+        }
         self.has_new_end |= ends.add(end);
     }
 
@@ -190,8 +202,7 @@ impl Draft {
         for index in 0..self.messages.len() {
             // A message gets its last text when it ends, so the node waits for one that is on its way.
             let message = &self.messages[index];
-            let is_recent = |record: &Record| message.reported(record, now).0 > now.0 - DAY_US;
-            if message.post.is_none() && message.records.iter().any(is_recent) {
+            if message.post.is_none() && !message.records.is_empty() && is_recent(message, now) {
                 self.changes.is_unsettled = true;
                 continue;
             }
@@ -200,9 +211,9 @@ impl Draft {
                 if record.status == RecordStatus::ClosedUntimed {
                     return Some((Cause::Recovered, reported));
                 }
-                let ended = ends
-                    .ended_at(&record.firing)
-                    .filter(|ended| *ended > reported)?;
+                let ended = ends.ended_at(&record.firing).filter(|ended| {
+                    *ended > reported || is_injected(InjectedFault::EndsLaterFirings)
+                })?;
                 Some((Cause::Recovered, ended))
             });
         }
@@ -226,6 +237,12 @@ impl Draft {
             self.changes
                 .rows
                 .extend(self.id.closing_rows(&message.nonce, &record.firing, time));
+            if let Some(key) = url_and_alert(&record) {
+                self.outdated
+                    .entry(key)
+                    .or_default()
+                    .push(record.firing.clone());
+            }
             self.closed
                 .entry(index)
                 .or_default()
@@ -275,13 +292,15 @@ impl Draft {
                 continue;
             };
             let nonce = message.nonce.clone();
-            // A record of the previous release does not say whether it pages, so it waits for a report.
+            // A record of 0.7.0 does not say whether it pages, so it waits for a report.
             let urls = message
                 .records
                 .iter()
                 .filter_map(|record| record.url.as_ref());
             let alerts = urls.filter(|url| url.pages).count();
             match &message.page {
+                None if is_injected(InjectedFault::ForgetsWaitingAlerts)
+                    && post.sent != self.now => {}
                 None if alerts > 0 => begun.push(PageChange::Begin {
                     continued: self.continuing.as_ref() == Some(&nonce),
                     message: nonce,
@@ -297,9 +316,13 @@ impl Draft {
         self.changes.pages.splice(..0, begun);
     }
 
-    /// A firing that follows an end or a move needs another nonce than the one before it, also with the same start.
-    fn next_generation(&self) -> u64 {
-        self.generation + u64::from(self.has_new_end || !self.closed.is_empty())
+    /// A firing that follows an end or a move needs another nonce than the one before it, if it has the same start. Each
+    /// URL and alert counts for itself, so that other reports do not give two copies of one report different nonces.
+    fn generation(&self, url: &AlertKey, firing: &Firing) -> u64 {
+        let key = (url.clone(), firing.labels.clone());
+        let mut outdated = self.outdated.get(&key).into_iter().flatten();
+        history(&self.histories, &key).generation
+            + u64::from(outdated.any(|earlier| earlier.has_same_start(firing)))
     }
 
     fn nonce(&self, identity: &str) -> Nonce {
@@ -315,4 +338,15 @@ fn identity<'a>(firings: impl Iterator<Item = &'a Firing>) -> String {
     );
     all.sort_unstable();
     all.join(" ")
+}
+
+fn history(histories: &Histories, url_and_alert: &(AlertKey, AlertKey)) -> History {
+    histories.get(url_and_alert).copied().unwrap_or_default()
+}
+
+/// Returns whether a message that this node lacks may still be on its way. Otherwise it has expired.
+fn is_recent(message: &Message, now: Ts) -> bool {
+    message
+        .last_report()
+        .is_some_and(|time| time.0 > now.0 - DAY_US)
 }

@@ -8,8 +8,11 @@ use chat_protocol::{RoomKey, RoomName, VersionVector};
 
 use super::*;
 use crate::features::paging::alerts::group::{Page, Source};
-use crate::features::paging::alerts::samples::{firing, minute, report, resolved};
+use crate::features::paging::alerts::samples::{firing, minute, pairs, report, resolved};
 use crate::store::StoreError;
+
+/// In minutes.
+const DAY: i64 = 24 * 60;
 
 #[derive(Clone, Default)]
 struct Node {
@@ -41,6 +44,13 @@ fn event(alert: Alert) -> Report {
     }
 }
 
+fn loose(alert: Alert) -> Report {
+    Report {
+        kind: ReportKind::Loose,
+        ..report(&[alert])
+    }
+}
+
 fn trigger() -> Report {
     event(firing("db1"))
 }
@@ -52,6 +62,14 @@ fn resolve() -> Report {
 fn warning() -> Report {
     event(Alert {
         pages: false,
+        ..firing("db1")
+    })
+}
+
+/// Returns a trigger that pages although it is not critical.
+fn error() -> Report {
+    event(Alert {
+        labels: pairs(&[("severity", "error")]),
         ..firing("db1")
     })
 }
@@ -109,6 +127,7 @@ impl Node {
             match (change, page) {
                 (PageChange::Begin { message, .. }, None) if !self.is_full => {
                     let page = Page {
+                        since: now,
                         resolved_at: None,
                         acknowledged_by: None,
                         has_stopped: false,
@@ -168,7 +187,7 @@ impl Node {
         );
     }
 
-    /// Stores a page as the previous release does.
+    /// Stores a page as 0.7.0 does.
     fn with_old_page(report: &Report, has_stopped: bool) -> Node {
         let mut node = Node::default();
         let nonce = Nonce::parse("5f0c2a9e41b7d3688c1e0a47").unwrap();
@@ -190,6 +209,7 @@ impl Node {
         node.pages.insert(
             nonce,
             Page {
+                since: minute(0),
                 resolved_at: None,
                 acknowledged_by: None,
                 has_stopped,
@@ -551,4 +571,180 @@ fn a_repeat_edits_its_message_only_for_a_new_text_or_after_a_quarter_of_an_hour(
         ..trigger()
     };
     assert_eq!(node.take(&renamed, 16).posts.len(), 1);
+}
+
+#[test]
+fn a_node_that_has_only_a_part_of_a_record_leaves_its_page_open() {
+    let mut one = Node::default();
+    let sent = one.take(&trigger(), 0);
+    let mut other = Node {
+        rows: BTreeMap::new(),
+        ..one
+    };
+    other.store(&sent.rows[..2]);
+    other.decide(None, 1);
+    assert_eq!(other.states(), ["open"]);
+}
+
+#[test]
+fn an_alert_pages_again_if_a_node_has_resolved_its_page_without_knowing_of_it() {
+    let mut one = Node::default();
+    one.take(&report(&[firing("db1"), firing("db2")]), 0);
+    let mut other = one.clone();
+    other
+        .rows
+        .retain(|dummy, _| !dummy.as_str().ends_with(firing("db2").key.as_str()));
+    other.take(&loose(resolved("db1")), 1);
+    one.meet(&other, 2);
+    assert_eq!(one.states(), ["resolved", "open"]);
+}
+
+#[test]
+fn the_end_of_another_alert_does_not_make_two_pages_of_two_copies() {
+    let [mut one, mut other] = [Node::default(), Node::default()];
+    other.take(&loose(resolved("db2")), 0);
+    one.take(&loose(firing("db1")), 1);
+    other.take(&loose(firing("db1")), 1);
+    one.meet(&other, 2);
+    assert_eq!(one.states(), ["open"]);
+}
+
+#[test]
+fn a_late_request_closes_no_later_firing_whose_message_is_on_its_way() {
+    let mut one = Node::default();
+    one.take(&resolve(), 1);
+    one.take(&trigger(), 2);
+    let mut other = Node {
+        rows: one.rows.clone(),
+        ..Node::default()
+    };
+    other.take(
+        &Report {
+            time: Some(minute(0)),
+            ..trigger()
+        },
+        3,
+    );
+    one.meet(&other, 4);
+    assert_eq!(one.states(), ["open"]);
+}
+
+#[test]
+fn a_late_recovery_does_not_count_as_new_because_another_clock_is_a_little_ahead() {
+    let mut node = Node::default();
+    node.take(&trigger(), 11);
+    node.take(
+        &Report {
+            time: Some(minute(0)),
+            ..resolve()
+        },
+        10,
+    );
+    assert_eq!(node.states(), ["open"]);
+}
+
+#[test]
+fn a_rise_to_critical_pages_again_also_if_the_lower_severity_has_paged() {
+    let mut node = Node::default();
+    node.take(&error(), 0);
+    node.acknowledge();
+    node.take(&trigger(), 1);
+    assert_eq!(node.states(), ["resolved", "open"]);
+    node.acknowledge();
+    node.take(&error(), 2);
+    assert_eq!(node.states(), ["resolved", "acknowledged"]);
+    node.take(&trigger(), 3);
+    assert_eq!(node.states(), ["resolved", "resolved", "open"]);
+}
+
+#[test]
+fn the_acknowledgement_of_a_lower_severity_does_not_take_a_critical_twin() {
+    let [mut one, mut other] = [Node::default(), Node::default()];
+    one.take(&error(), 0);
+    one.acknowledge();
+    other.take(&trigger(), 1);
+    one.meet(&other, 2);
+    assert_eq!(one.states(), ["acknowledged", "open"]);
+}
+
+#[test]
+fn a_fall_and_a_rise_that_a_node_has_missed_outdate_its_acknowledgement() {
+    let [mut one, mut other] = [Node::default(), Node::default()];
+    one.take(&trigger(), 0);
+    one.acknowledge();
+    other.take(&warning(), 1);
+    other.take(&trigger(), 2);
+    one.meet(&other, 3);
+    assert_eq!(one.states(), ["resolved", "open"]);
+}
+
+#[test]
+fn a_page_without_records_ends_with_its_recovery_but_not_with_an_earlier_one() {
+    let late_copy = Report {
+        time: Some(minute(-1)),
+        ..resolve()
+    };
+    let dated = |end| {
+        report(&[Alert {
+            end: Some(minute(end)),
+            ..firing("db1")
+        }])
+    };
+    for (recovery, state) in [
+        (resolve(), "resolved"),
+        (late_copy, "open"),
+        (dated(11), "resolved"),
+        (dated(9), "open"),
+    ] {
+        let mut node = Node::default();
+        node.take(&trigger(), 10);
+        node.rows.clear();
+        node.take(&recovery, 12);
+        assert_eq!(node.states(), [state]);
+    }
+}
+
+#[test]
+fn the_page_of_an_expired_message_is_resolved_after_a_day() {
+    let mut new = Node::default();
+    new.take(&trigger(), 0);
+    let mut old = Node::with_old_page(&trigger(), false);
+    for node in [&mut new, &mut old] {
+        node.posts.clear();
+        assert!(node.decide(None, DAY - 1).is_unsettled);
+        assert_eq!(node.unresolved().count(), 1);
+        assert!(!node.decide(None, DAY + 1).is_unsettled);
+        assert_eq!(node.unresolved().count(), 0);
+    }
+}
+
+#[test]
+fn a_node_that_only_lacks_an_old_message_loses_no_alert() {
+    let mut one = Node::default();
+    one.take(&trigger(), 0);
+    let mut other = Node {
+        posts: BTreeMap::new(),
+        ..one.clone()
+    };
+    other.decide(None, 2 * DAY);
+    one.meet(&other, 2 * DAY + 1);
+    assert_eq!(one.states(), ["resolved", "open"]);
+}
+
+#[test]
+fn an_alert_is_forgotten_after_thirty_days_unless_it_has_a_page_or_waits() {
+    for (report, is_full, is_kept) in [
+        (warning(), false, false),
+        (trigger(), false, true),
+        (trigger(), true, true),
+    ] {
+        let mut node = Node {
+            is_full,
+            ..Node::default()
+        };
+        node.take(&report, 0);
+        assert!(node.decide(None, 30 * DAY).rows.is_empty());
+        assert!(node.decide(None, 30 * DAY + 1).posts.is_empty());
+        assert_eq!(node.firing_records().unwrap().len(), usize::from(is_kept));
+    }
 }
