@@ -3,8 +3,8 @@
 //! that the simulation detects the bug. To run more seeds, or a specific one:
 //!
 //! ```text
-//! ./test simulation --seeds 20000
-//! ./test simulation --seed 4711
+//! ./test simulation --cluster --seeds 20000
+//! ./test simulation --cluster --seed 4711
 //! ```
 
 use std::sync::Mutex;
@@ -46,7 +46,7 @@ fn run_seed(seed: u64) -> Result<World, String> {
     let trace = world.trace.text();
     let wrong = wrong.join("\n- ");
     Err(format!(
-        "{trace}\n\nseed {seed}, {nodes} nodes:\n- {wrong}\n(again: ./test simulation --seed {seed})"
+        "{trace}\n\nseed {seed}, {nodes} nodes:\n- {wrong}\n(again: ./test simulation --cluster --seed {seed})"
     ))
 }
 

@@ -19,6 +19,8 @@ pub(super) mod job;
 mod parts;
 #[cfg(test)]
 mod samples;
+#[cfg(test)]
+mod simulation;
 mod stored;
 mod text;
 
