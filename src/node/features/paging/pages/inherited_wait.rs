@@ -7,10 +7,11 @@ use chat_protocol::{Ts, Uid};
 
 use super::Addressees;
 use crate::accounts::ALARMS_APP;
+use crate::accounts::facts::Urgent;
 use crate::features::paging::Paging;
 use crate::features::paging::ringing::rhythm::end_of_first_hour;
 use crate::job_order::after;
-use crate::store::Reader;
+use crate::store::{Reader, StoreError};
 
 impl Paging<'_> {
     /// Returns for how many microseconds nobody has answered the app's open pages to the same addressees.
@@ -41,35 +42,53 @@ impl Paging<'_> {
         if earlier.iter().all(|page| page.is_resolved()) {
             return None;
         }
-        let read = move |reader: &Reader| {
-            let mut found = Vec::new();
-            for page in earlier {
-                let reacted = reader.reacted_by(&page.id, ACKNOWLEDGED)?;
-                let message = reader.readable_message(&page.id)?;
-                found.push((page, reacted, message.is_some_and(|kept| !kept.deleted)));
-            }
-            Ok(found)
-        };
-        let mut answered_after = Ts(0);
-        let mut starts = Vec::new();
+        let node = self.shared.to_arc()?;
+        let read = move |reader: &Reader| node.paging().unanswered_since(reader, earlier, now);
         // A damaged database must not keep the message from paging.
-        for (page, reacted, exists) in self.shared.store.read(read).await.ok()? {
+        let start = self.shared.store.read(read).await.ok()??;
+        Some(now.0 - start.0).filter(|waited| *waited > 0)
+    }
+
+    /// A storm has hundreds of pages, so it reads only the messages that can decide.
+    fn unanswered_since(
+        &self,
+        reader: &Reader,
+        earlier: Vec<Urgent>,
+        now: Ts,
+    ) -> Result<Option<Ts>, StoreError> {
+        let waits = self.shared.notifier.waits();
+        let mut answered_after = Ts(0);
+        let mut open = Vec::new();
+        for page in earlier {
             let counts = |(uid, _)| {
                 uid == *ALARMS_APP || self.responders(&page).may_acknowledge.contains(&uid)
             };
-            if reacted.into_iter().any(counts) {
+            if reader
+                .reacted_by(&page.id, ACKNOWLEDGED)?
+                .into_iter()
+                .any(counts)
+            {
                 answered_after = answered_after.max(page.since);
-            } else if exists && !page.is_resolved() {
+            } else if !page.is_resolved() {
                 // The extra round lets a page be open when the owners are due to hear of it.
                 let over = after(end_of_first_hour(page.waiting_since(), waits), waits.urgent);
-                starts.push(if now < over {
+                let start = if now < over {
                     page.waiting_since()
                 } else {
                     page.since
-                });
+                };
+                open.push((start, page.id));
             }
         }
-        let start = starts.into_iter().min()?.max(answered_after);
-        Some(now.0 - start.0).filter(|waited| *waited > 0)
+        open.sort_unstable();
+        for (start, id) in open {
+            if reader
+                .readable_message(&id)?
+                .is_some_and(|message| !message.deleted)
+            {
+                return Ok(Some(start.max(answered_after)));
+            }
+        }
+        Ok(None)
     }
 }
