@@ -14,6 +14,9 @@ use crate::job_order::after;
 /// Nothing tries again to page for a message that is no alert, or tells its end. So it counts for this long.
 const REJECTION_COUNTS: Duration = Duration::from_secs(3600);
 
+const FIX: &str = "chat page list     # over a limit, acknowledge open pages to make room\n\
+                   chat group list     # else, check the names after urgent= in the app's URL";
+
 #[derive(Default)]
 pub(crate) struct Unpaged {
     /// The job of `alerts` finds these again after a restart.
@@ -114,7 +117,9 @@ impl Paging<'_> {
             1 => format!("a message of {app} has paged nobody: {why}"),
             _ => format!("{count} alerts of {app} have paged nobody: {why}"),
         };
-        let alarm = Alarm::new(AlarmKind::NobodyPaged, text).about(format!("app {app}"));
+        let alarm = Alarm::new(AlarmKind::NobodyPaged, text)
+            .about(format!("app {app}"))
+            .with_fix(FIX);
         self.with_link_to(alarm, &example.id, room)
     }
 }
