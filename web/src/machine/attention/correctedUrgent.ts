@@ -9,11 +9,8 @@ import { findRoom, type State } from "../model/state";
 /** The web app calls this before it edits a message. */
 export function offerToPageAgain(state: State, room: string, id: string, text: string): void {
   const { attention } = state;
-  if (
-    attention.notUrgent !== id &&
-    !attention.urgent.some((one) => one.id === id && one.state !== "resolved")
-  )
-    return;
+  const page = attention.urgent.byId(id);
+  if (attention.notUrgent !== id && (!page || page.state === "resolved")) return;
   const before = [findRoom(state, room), state.thread]
     .map((place) => place && findMessage(place, id))
     .find(Boolean);

@@ -28,7 +28,7 @@ export function unseenCount(state: State, isCounted: (room: Room) => boolean = (
 }
 
 export function unreadReplies(state: State, isCounted: (room: Room) => boolean = () => true): number {
-  return state.attention.unreadThreads.reduce((sum, thread) => {
+  return state.attention.unreadThreads.all.reduce((sum, thread) => {
     const room = findRoom(state, thread.room);
     return room && !isCounted(room) ? sum : sum + thread.unread;
   }, 0);

@@ -33,7 +33,7 @@ export function choosePage(
   command: "ack" | "resolve",
   typed: string,
   own: UrgentMessage[],
-  known: UrgentMessage[],
+  known: readonly UrgentMessage[],
 ): { page: UrgentMessage } | Refusal {
   const only = own.length === 1 ? own[0] : undefined;
   if (typed.trim() === "") {
@@ -71,7 +71,7 @@ function onlyOneLabelled(fitting: UrgentMessage[], words: string[]): UrgentMessa
 }
 
 /** A deleted page has lost its words, so any words may mean it. */
-function hasDeletedRival(page: UrgentMessage, known: UrgentMessage[]): boolean {
+function hasDeletedRival(page: UrgentMessage, known: readonly UrgentMessage[]): boolean {
   return known.some(({ text, since }) => text === "" && since > page.since - HOUR_US);
 }
 
@@ -101,7 +101,7 @@ function reasonText(refusal: Refusal): string {
 }
 
 /** Returns the lines of `/pages`: the unresolved pages that have the words, first those that wait, and each the oldest first. */
-export function listPages(typed: string, known: UrgentMessage[]): string[] {
+export function listPages(typed: string, known: readonly UrgentMessage[]): string[] {
   const words = splitWords(typed);
   const pages = known
     .filter(

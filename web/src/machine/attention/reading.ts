@@ -23,7 +23,8 @@ export function onMessagesSeen(context: UpdateContext, firstId: string, lastId: 
 /** Reads the target of a jump alone. */
 export function readJumpTarget(context: UpdateContext, room: Room, id: string): void {
   const { attention, connection } = context.state;
-  const hasUnread = room.unread > 0 || attention.unreadThreads.some((thread) => thread.room === room.name);
+  const hasUnread =
+    room.unread > 0 || attention.unreadThreads.all.some((thread) => thread.room === room.name);
   if (hasUnread && !room.isHeldUnread && connection.phase === "up")
     context.request({ type: "read_message", id }, { kind: "other" });
 }

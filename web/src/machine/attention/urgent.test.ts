@@ -77,7 +77,7 @@ test("the web app forgets the urgent messages of a room that the user has lost",
   client.node.urgent = [{ ...URGENT, room: "&leads" }];
   client.startAsMember();
   client.receive({ type: "expelled", room: "&leads" });
-  expect(client.state.attention.urgent).toEqual([]);
+  expect(client.state.attention.urgent.all).toEqual([]);
 });
 
 test.each([
@@ -216,7 +216,7 @@ test("the web app follows the cursor, keeps all unresolved pages, and can list a
       : { type: "urgent_messages", messages: acknowledged },
   );
   client.startAsMember();
-  expect(client.state.attention.urgent).toHaveLength(2000);
+  expect(client.state.attention.urgent.all).toHaveLength(2000);
   client.submitText("/pages", "n1");
   expect(client.lobby.note?.text).toContain("and 1970 more");
   client.submitText("/pages db1999", "n2");

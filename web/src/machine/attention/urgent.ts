@@ -2,6 +2,7 @@
 import type { Frame } from "../../protocol/frames";
 import type { UrgentMessage } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
+import { IndexedList } from "../model/indexedList";
 import { isActiveTab, nodeTime, type State } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { isSilenced } from "./alertRules";
@@ -10,16 +11,20 @@ import { isIgnored } from "./ignoring";
 /** A tab that stays open for weeks keeps only so many resolved ones. */
 const RESOLVED_KEPT = 500;
 
-/** The node decides that, but does not know whom a guest ignores. */
-export function awaitsUser(state: State, message: UrgentMessage): boolean {
-  const isBlocked = !state.isMember && isIgnored(state, message.from, authorOf(message));
-  return message.alert !== "none" && !isAcknowledging(state, message) && !isBlocked;
+/** Returns a test of whether a message waits for the user. The node decides that, but does not know whom a guest ignores. */
+function awaitsUser(state: State): (message: UrgentMessage) => boolean {
+  const { isMember } = state;
+  const acknowledging = new Set(acknowledgingIds(state));
+  return (message) =>
+    message.alert !== "none" &&
+    !acknowledging.has(message.id) &&
+    (isMember || !isIgnored(state, message.from, authorOf(message)));
 }
 
 /** Returns the urgent messages that wait for the user. The first is on the screen, and those that still page come first. */
 export function waitingUrgent(state: State): UrgentMessage[] {
-  return state.attention.urgent
-    .filter((message) => awaitsUser(state, message))
+  return state.attention.urgent.all
+    .filter(awaitsUser(state))
     .sort((a, b) => Number(b.state === "open") - Number(a.state === "open") || a.since - b.since);
 }
 
@@ -44,20 +49,24 @@ export function pageName({ headline, text }: UrgentMessage): string {
 
 /** Names the page that the node has just taken an acknowledgement for. Several at once share one toast. */
 export function onAcknowledged(context: UpdateContext, id: string): void {
-  const { attention, outbox } = context.state;
+  const { attention } = context.state;
   attention.acknowledgedCount += 1;
-  if (outbox.some(({ body, problem }) => body.kind === "acknowledge" && body.id !== id && problem === null))
-    return;
-  const page = attention.urgent.find((known) => known.id === id);
+  if (acknowledgingIds(context.state).some((other) => other !== id)) return;
+  const page = attention.urgent.byId(id);
   const count = attention.acknowledgedCount;
   attention.acknowledgedCount = 0;
   if (count > 1) context.showToast(`Acknowledged ${count} pages.`);
   else context.showToast(page ? `Acknowledged: ${pageName(page)}` : "Acknowledged.");
 }
 
-export function isAcknowledging({ outbox }: State, { id }: { id: string }): boolean {
-  return outbox.some(
-    ({ body, problem }) => body.kind === "acknowledge" && body.id === id && problem === null,
+export function isAcknowledging(state: State, { id }: { id: string }): boolean {
+  return acknowledgingIds(state).includes(id);
+}
+
+/** Returns the ids of the messages whose acknowledgement is on its way to the node. */
+function acknowledgingIds({ outbox }: State): string[] {
+  return outbox.flatMap(({ body, problem }) =>
+    body.kind === "acknowledge" && problem === null ? body.id : [],
   );
 }
 
@@ -79,7 +88,7 @@ function requestList(context: UpdateContext, cursor: { after?: string }): void {
     const { attention } = context.state;
     // The other messages have ended, are no longer the user's to see, or come in a further answer.
     const listed = new Set(answer.messages.map(({ id }) => id));
-    if (isFirst) attention.urgent = attention.urgent.filter(({ id }) => listed.has(id));
+    if (isFirst) attention.urgent = attention.urgent.filtered(({ id }) => listed.has(id));
     const after = answer.next;
     if (after !== undefined) context.inBackground((later) => requestList(later, { after }));
   });
@@ -87,21 +96,22 @@ function requestList(context: UpdateContext, cursor: { after?: string }): void {
 
 export function onUrgentMessages(context: UpdateContext, { messages }: Frame<"urgent_messages">): void {
   const { state } = context;
-  const all = new Map(state.attention.urgent.map((message) => [message.id, message]));
+  const all = new Map(state.attention.urgent.all.map((message) => [message.id, message]));
   const [shown] = waitingUrgent(state);
+  const isAwaiting = awaitsUser(state);
   let due: UrgentMessage | undefined;
   for (const message of messages) {
     const known = all.get(message.id);
     // The rounds of the shown page stand for those of all others.
     const isNews =
       known?.state !== "open" || known.alert === "none" || (message.round > known.round && shown === known);
-    if (isNews && awaitsUser(state, message) && message.alert !== "show") due = message;
+    if (isNews && isAwaiting(message) && message.alert !== "show") due = message;
     all.delete(message.id);
     all.set(message.id, message);
   }
   const resolved = [...all.values()].filter((message) => !isUnresolved(message));
   for (const { id } of resolved.slice(0, -RESOLVED_KEPT)) all.delete(id);
-  state.attention.urgent = [...all.values()];
+  state.attention.urgent = new IndexedList([...all.values()]);
   if (due) alert(context, due);
 }
 

@@ -49,7 +49,7 @@ export function acknowledge(
   argument: string,
   nonce: string,
 ): ComposerNote | null {
-  const known = context.state.attention.urgent;
+  const known = context.state.attention.urgent.all;
   const waiting = waitingUrgent(context.state);
   // Anybody in the rotation may take a page in the shown room before it escalates to them.
   const offered = known.filter((page) => page.may_acknowledge && page.room === room.name);
@@ -79,10 +79,10 @@ export function onCall(context: UpdateContext): null {
 
 export function resolve(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
   const { attention, me } = context.state;
-  const own = attention.urgent.filter(
+  const own = attention.urgent.all.filter(
     (page) => isUnresolved(page) && me && [authorOf(page), page.acknowledged_by?.uid].includes(me.uid),
   );
-  const choice = choosePage("resolve", argument, own, attention.urgent);
+  const choice = choosePage("resolve", argument, own, attention.urgent.all);
   if (!("page" in choice)) return warningNote(refusalText(choice));
   const { page } = choice;
   requestWithToast(context, { type: "urgent", id: page.id, on: false }, `Resolved: ${pageName(page)}`);
@@ -90,7 +90,7 @@ export function resolve(context: UpdateContext, _room: Room, argument: string): 
 }
 
 export function pages(context: UpdateContext, _room: Room, argument: string): ComposerNote {
-  const lines = listPages(argument, context.state.attention.urgent);
+  const lines = listPages(argument, context.state.attention.urgent.all);
   if (lines.length > 0) return infoNote(lines.join("\n"));
   if (argument !== "") return warningNote("No open or acknowledged page has these words.");
   return infoNote("No page is open or acknowledged.");

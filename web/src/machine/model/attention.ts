@@ -1,9 +1,10 @@
 /** The state that decides which messages need the user's attention: threads, groups and urgent messages. */
 import type { Group, ThreadState, UncalledWord, UrgentMessage } from "../../protocol/generated";
+import { IndexedList } from "./indexedList";
 
 export interface AttentionState {
   /** The followed threads with unread replies. */
-  unreadThreads: ThreadState[];
+  unreadThreads: IndexedList<ThreadState>;
   /** `stale`: the web app has to ask for `unreadThreads` again. `doubtful`: only if the awaited answer has any. */
   threadsAre: "current" | "doubtful" | "stale";
   isAskingThreads: boolean;
@@ -23,7 +24,7 @@ export interface AttentionState {
   alerted: { room: string; ts: number }[];
   groups: Group[];
   /** The unresolved urgent messages, and some resolved ones. */
-  urgent: UrgentMessage[];
+  urgent: IndexedList<UrgentMessage>;
   /** How many acknowledgements the node has taken since the last toast about them. */
   acknowledgedCount: number;
   /** The id of the user's last message that the node has refused to make urgent. */
@@ -51,7 +52,7 @@ export const RECENT_NOTIFICATIONS_MAX = 100;
 
 export function initialAttention(): AttentionState {
   return {
-    unreadThreads: [],
+    unreadThreads: new IndexedList(),
     threadsAre: "current",
     isAskingThreads: false,
     mayHaveMissedReplies: false,
@@ -62,7 +63,7 @@ export function initialAttention(): AttentionState {
     mentioned: [],
     alerted: [],
     groups: [],
-    urgent: [],
+    urgent: new IndexedList(),
     acknowledgedCount: 0,
     notUrgent: null,
     corrected: null,
@@ -79,13 +80,13 @@ export function initialAttention(): AttentionState {
 
 /** Notes that messages were read in a room, or in all, which may end the unread marks of threads there. */
 export function recountThreads(attention: AttentionState, room?: string): void {
-  if (attention.unreadThreads.some((thread) => thread.room === (room ?? thread.room)))
+  if (attention.unreadThreads.all.some((thread) => thread.room === (room ?? thread.room)))
     attention.threadsAre = "stale";
   else if (attention.isAskingThreads && attention.threadsAre === "current") attention.threadsAre = "doubtful";
 }
 
 /** Drops the texts from rooms that the user may not read any more. */
 export function forgetTextsIn(attention: AttentionState, isLost: (room: string) => boolean): void {
-  attention.unreadThreads = attention.unreadThreads.filter(({ room }) => !isLost(room));
-  attention.urgent = attention.urgent.filter(({ room }) => !isLost(room));
+  attention.unreadThreads = attention.unreadThreads.filtered(({ room }) => !isLost(room));
+  attention.urgent = attention.urgent.filtered(({ room }) => !isLost(room));
 }

@@ -5,6 +5,7 @@ import type { ThreadState } from "../../protocol/generated";
 import { foldThreads, isFolded } from "./folding";
 import { TestClient } from "../testClient";
 import { wireMessage, OWN } from "../testFrames";
+import { IndexedList } from "../model/indexedList";
 import type { Message, Room } from "../model/room";
 import type { State } from "../model/state";
 import { trimOldest } from "../model/mergeMessages";
@@ -34,7 +35,7 @@ function rows(
   client.startAsMember();
   const { state, lobby } = client;
   lobby.firstUnread = firstUnread === null ? null : `bob.${firstUnread}`;
-  state.attention.unreadThreads = threads;
+  state.attention.unreadThreads = new IndexedList(threads);
   const { pointers } = foldThreads(state, lobby);
   return client
     .messages()

@@ -32,8 +32,7 @@ export function isFolded(state: State, room: Room, message: Message): boolean {
   const { id, uid, replyTo, status, reactions } = message;
   if (replyTo === null || status === "failed" || !foldsRepliesIn(state, room)) return false;
   const beginsThread = !findMessage(room, replyTo) && room.threads.roots[id] === id;
-  const isUrgent =
-    (reactions[URGENT_SIGN]?.length ?? 0) > 0 || state.attention.urgent.some((one) => one.id === id);
+  const isUrgent = (reactions[URGENT_SIGN]?.length ?? 0) > 0 || state.attention.urgent.byId(id) !== undefined;
   return !beginsThread && !isUrgent && !room.threads.broadcasts[id] && uid !== "alarms";
 }
 
@@ -54,14 +53,14 @@ export function foldThreads(state: State, room: Room): Folding {
   if (!foldsRepliesIn(state, room)) return folding;
   const newFrom = findMessage(room, room.firstUnread ?? "")?.ts ?? (room.unread > 0 ? 0 : Infinity);
   const mentionsFrom = Math.min(newFrom, room.liveRepliesFrom ?? Infinity);
-  const unread = new Map(state.attention.unreadThreads.map((thread) => [thread.id, thread.unread]));
+  const { unreadThreads } = state.attention;
   for (const [id, root] of threadRoots(room)) {
     const reply = findMessage(room, id) as Message;
     if (id === root || reply.deleted || isIgnored(state, reply.from, reply.uid)) continue;
     const thread = folding.threads.get(root) ?? {
       id: root,
       replies: 0,
-      unread: unread.get(root) ?? 0,
+      unread: unreadThreads.byId(root)?.unread ?? 0,
       mention: null,
       lastFolded: null,
     };

@@ -51,12 +51,12 @@ test("the web app asks for unread threads after a notification, and after readin
   const asks = () => only("followed_threads", client.answer()).length;
   client.node.threads = [THREAD];
   client.receive({ type: "thread_called", thread: ROOT, message: wireMessage(2, { room: "ops" }) });
-  expect([asks(), client.state.attention.unreadThreads]).toEqual([1, [THREAD]]);
+  expect([asks(), client.state.attention.unreadThreads.all]).toEqual([1, [THREAD]]);
   client.receive({ type: "unread_changed", room: "lobby" });
   expect(asks()).toBe(0);
   client.node.threads = [];
   client.receive({ type: "read", room: "ops", since: {} });
-  expect([asks(), client.state.attention.unreadThreads]).toEqual([1, []]);
+  expect([asks(), client.state.attention.unreadThreads.all]).toEqual([1, []]);
 });
 
 test.each(["before", "after"])(
@@ -68,7 +68,7 @@ test.each(["before", "after"])(
     client.receive({ type: "thread_called", thread: ROOT, message, state: THREAD });
     client.receive({ type: "unread_changed", room: "ops", reply: message.id });
     if (order === "before") client.receive({ type: "new_message", ...message });
-    expect([client.takeSent(), client.state.attention.unreadThreads]).toEqual([[], [THREAD]]);
+    expect([client.takeSent(), client.state.attention.unreadThreads.all]).toEqual([[], [THREAD]]);
     expect([client.room("ops").unread, unseenCount(client.state)]).toEqual([0, 1]);
   },
 );
@@ -97,7 +97,7 @@ test("an open thread keeps its New line after it is read", () => {
   client.receive({ type: "thread_state", ...THREAD, unread: 0, following: false, first_unread: "bob.9" });
   expect(client.state.attention).toMatchObject({
     openThread: { first_unread: "bob.2", following: false },
-    unreadThreads: [],
+    unreadThreads: { all: [] },
   });
 });
 
@@ -190,7 +190,7 @@ test("a panel shows the state of its own thread only", () => {
   client.receive({ type: "thread_state", ...THREAD });
   client.run(openThread, "bob.9");
   client.receive({ type: "thread_state", ...THREAD, following: false });
-  expect(client.state.attention).toMatchObject({ openThread: null, unreadThreads: [] });
+  expect(client.state.attention).toMatchObject({ openThread: null, unreadThreads: { all: [] } });
 });
 
 test("a followed reply in a room that the user is not in notifies, and does not list the room", () => {

@@ -5,6 +5,7 @@ import { alertForMissedReplies, alertForReply } from "../attention/notifications
 import { countFollowedReply } from "../attention/unread";
 import { RETRY_WAIT_MS, TRANSIENT_ERRORS } from "../messages/outbox";
 import { RECENT_NOTIFICATIONS_MAX } from "../model/attention";
+import { IndexedList } from "../model/indexedList";
 import { currentRoom, findRoom, foldsRepliesIn, recount } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { requestWithToast } from "../people/accountRequests";
@@ -47,7 +48,7 @@ export function requestUnreadThreads(
       else takeUnreadThreads(context, threads);
     } else if (answer?.type === "error" && !TRANSIENT_ERRORS.has(answer.code)) {
       attention.threadsAre = "current";
-      attention.unreadThreads = [];
+      attention.unreadThreads = new IndexedList();
     } else {
       attention.threadsAre = "stale";
       attention.threadsNotBefore = context.now + RETRY_WAIT_MS;
@@ -59,12 +60,12 @@ export function requestUnreadThreads(
 function takeUnreadThreads(context: UpdateContext, threads: ThreadState[]): void {
   const { attention } = context.state;
   if (attention.mayHaveMissedReplies) {
-    const known = new Map(attention.unreadThreads.map(({ id, unread }) => [id, unread]));
     for (const thread of threads)
-      if (thread.unread > (known.get(thread.id) ?? 0)) alertForMissedReplies(context, thread);
+      if (thread.unread > (attention.unreadThreads.byId(thread.id)?.unread ?? 0))
+        alertForMissedReplies(context, thread);
   }
   attention.mayHaveMissedReplies = false;
-  attention.unreadThreads = threads;
+  attention.unreadThreads = new IndexedList(threads);
 }
 
 /** Without `thread`, any of the user's threads may have changed. */
@@ -97,9 +98,10 @@ export function onThreadState(
   { state: { attention, thread: shown } }: UpdateContext,
   thread: ThreadState,
 ): void {
-  const others = attention.unreadThreads.filter(({ id }) => id !== thread.id);
-  attention.unreadThreads =
-    thread.unread > 0 && thread.following ? [...others, thread].sort((a, b) => b.last - a.last) : others;
+  const others = attention.unreadThreads.all.filter(({ id }) => id !== thread.id);
+  attention.unreadThreads = new IndexedList(
+    thread.unread > 0 && thread.following ? [...others, thread].sort((a, b) => b.last - a.last) : others,
+  );
   if (!shown || (shown.threadId !== thread.id && !shown.timeline.byId(thread.id))) return;
   if (attention.openThread?.id === thread.id) attention.openThread.following = thread.following;
   else attention.openThread = { ...thread };

@@ -21,7 +21,7 @@ import { openThreadIn } from "./following";
 export function openNextUnread(context: UpdateContext): void {
   const { state } = context;
   // A thread that cannot be marked as read now would be opened again and again.
-  const threads = state.attention.unreadThreads.filter(({ room: name, id, last }) => {
+  const threads = state.attention.unreadThreads.all.filter(({ room: name, id, last }) => {
     const room = findRoom(state, name);
     return hasNode(state) && !room?.isHeldUnread && (room?.threads.seen[id] ?? 0) < last;
   });

@@ -24,7 +24,7 @@ export function MentionsPanel(): JSX.Element {
   };
   const hasMentions = (name: string) =>
     state.rooms.some((room) => room.name === name && room.mentions > 0) ||
-    state.attention.unreadThreads.some(({ room }) => room === name);
+    state.attention.unreadThreads.all.some(({ room }) => room === name);
   const version = createMemo(
     () =>
       `${state.sessionCount} ${state.notificationCount} ${unreadReplies(state)} ${state.rooms.map((room) => room.mentions).join()}`,

@@ -15,7 +15,7 @@ const BUTTON =
 export function CatchUpRow(): JSX.Element {
   const { state, run } = useChat();
   const hasUnread = () =>
-    state.rooms.some((room) => unreadCount(state, room) > 0) || state.attention.unreadThreads.length > 0;
+    state.rooms.some((room) => unreadCount(state, room) > 0) || state.attention.unreadThreads.all.length > 0;
   return (
     <div class="flex justify-between">
       <button class={BUTTON} title="Mentions first (Alt+Shift+N)" onClick={() => run(openNextUnread)}>

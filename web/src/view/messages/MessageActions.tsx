@@ -149,7 +149,7 @@ function laterItems(state: State, message: Message): MenuItem[] {
   return [
     { label: "Save for later", run: (context) => saveMessage(context, id) },
     dialogItem("Remind me…", { kind: "remind", id }),
-    ...(isSentBy(message, me) && !isArchived(state, current) && !attention.urgent.some((one) => one.id === id)
+    ...(isSentBy(message, me) && !isArchived(state, current) && !attention.urgent.byId(id)
       ? [urgentItem, ...(isOnlyInThread ? [broadcastItem] : [])]
       : []),
   ];

@@ -57,7 +57,7 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
   const quoted = () => (replyTo() === props.previous?.id && !props.isBelowLine ? null : replyTo());
   const isBroadcast = () =>
     message().replyTo !== null && !message().deleted && currentRoom(state)?.threads.broadcasts[message().id];
-  const urgent = () => state.attention.urgent.find(({ id }) => id === message().id);
+  const urgent = createMemo(() => state.attention.urgent.byId(message().id));
   const isUrgentInCopy = () =>
     props.room.isCopy && !urgent() && message().reactions[URGENT_SIGN]?.includes(message().from) === true;
   const replies = () =>

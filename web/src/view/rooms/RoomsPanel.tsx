@@ -95,7 +95,7 @@ function Shortcuts(): JSX.Element {
         <PanelButton panel="threads">
           <Bubble class={ICON} />
           Threads
-          <Show when={state.attention.unreadThreads.length > 0}>
+          <Show when={state.attention.unreadThreads.all.length > 0}>
             <span class="count md:ml-auto">
               {countText(unreadReplies(state))}
               <span class="sr-only"> unread</span>

@@ -101,8 +101,8 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
         .filter(isSentMessage)
         .findLast(({ replyTo, deleted }) => replyTo !== null && !deleted)?.id,
   );
-  const isUnread = createMemo(() =>
-    state.attention.unreadThreads.some(({ id }) => id === props.thread.threadId),
+  const isUnread = createMemo(
+    () => state.attention.unreadThreads.byId(props.thread.threadId ?? "") !== undefined,
   );
   createEffect(() => {
     const id = newestReply();

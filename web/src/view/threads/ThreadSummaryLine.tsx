@@ -16,7 +16,7 @@ export function repliesText(count: number): string {
 export function ThreadSummaryLine(props: { room: Room; message: Message; replies: number }): JSX.Element {
   const { state, run } = useChat();
   const summary = () => props.room.threads.summaries[props.message.id];
-  const unread = () => state.attention.unreadThreads.find(({ id }) => id === props.message.id)?.unread ?? 0;
+  const unread = () => state.attention.unreadThreads.byId(props.message.id)?.unread ?? 0;
   const leftOut = () =>
     props.room.isCopy ? state.offline.copy.thread(props.room.name, props.message.id).leftOut : 0;
   const people = () =>

@@ -24,7 +24,7 @@ export function ThreadsPanel(): JSX.Element {
   };
   const version = createMemo(
     () =>
-      `${state.sessionCount} ${state.attention.threadChanges} ${state.attention.unreadThreads.map(({ unread }) => unread).join()}`,
+      `${state.sessionCount} ${state.attention.threadChanges} ${state.attention.unreadThreads.all.map(({ unread }) => unread).join()}`,
   );
   return (
     <SidePanel title="Threads">
