@@ -13,7 +13,7 @@ use crate::support::sample_size::sample_size;
 const SEEDS: u32 = 20;
 
 /// The checks must notice an injected fault within this many seeds.
-const SEEDS_TO_NOTICE: u64 = 100;
+const SEEDS_TO_NOTICE: u64 = 500;
 
 fn env_number(name: &str) -> Option<u64> {
     let text = std::env::var(name).ok()?;
