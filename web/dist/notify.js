@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"34045f26bd1252c2","script":"assets/index-BWiy-LHB.js","assets":["assets/ClosedLinks-DFl-lm64.js","assets/CodeForm-_jCwn3A-.js","assets/Dialogs-BKoWIFhX.js","assets/EmojiPicker-DgW9GxTu.js","assets/ListPanels-CA09KGYn.js","assets/NewPersonForm-Cw1xgsh5.js","assets/SearchPanel-Blhh-11T.js","assets/SetupSteps-CckRGYQh.js","assets/ShortcutsHelp-NucKwAvD.js","assets/Switcher-EwlxjDtV.js","assets/TrialGuide-C--D3UaD.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BM129N4j.js","assets/emoji-BE44op9P.js","assets/emojiNames-z3O-URvv.js","assets/index-BWiy-LHB.js","assets/index-Btl9UnWe.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"030f9e6da9be160a","script":"assets/index-BWnUNnox.js","assets":["assets/ClosedLinks-ARVkuPsn.js","assets/CodeForm-DC65Tdge.js","assets/Dialogs-BQtrL_BW.js","assets/EmojiPicker-8BA7Isy5.js","assets/ListPanels-DbJnKTPh.js","assets/NewPersonForm-DvyB75Jo.js","assets/SearchPanel-C5AvPqoF.js","assets/SetupSteps-CT1uM-2q.js","assets/ShortcutsHelp-DPrgCgC1.js","assets/Switcher-DJYXaEHr.js","assets/TrialGuide-DO50m7e3.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-CK9VtHAR.js","assets/emoji-7bUzOU7C.js","assets/emojiNames-z3O-URvv.js","assets/index-BWnUNnox.js","assets/index-Btl9UnWe.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.
