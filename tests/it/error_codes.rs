@@ -103,6 +103,7 @@ async fn missing_rooms_and_rooms_not_joined_cause_different_errors() {
         "seen",
         "rename_room",
         "archive_room",
+        "report_alerts",
     ];
     let mut frames = golden_requests();
     frames.retain(|frame| {

@@ -105,6 +105,10 @@ pub struct AppAccount {
 }
 
 impl AppAccount {
+    pub(crate) fn is_revoked(&self) -> bool {
+        self.token.is_none()
+    }
+
     /// Returns when the app got its present token.
     pub(crate) fn token_made_at(&self) -> Ts {
         self.made.fact.ts

@@ -12,6 +12,7 @@ use futures_util::future::{join, join_all};
 
 use super::decide::{Changes, PageChange, PostChange, Reported, decide};
 use super::stored::Stored;
+use crate::accounts::facts::AppAccount;
 use crate::dispatch::accounts::wait_for_confirmations;
 use crate::dispatch::writes::new_nonce;
 use crate::features::paging::Paging;
@@ -78,11 +79,11 @@ impl GroupOfApp<'_> {
         let _alone = self.paging().state.alerts.lock_group(self.group).await;
         let mut changes = self.decide(None, false).await?;
         // Revoking an app stops its storm. No recovery could end a further page.
-        if self
-            .shared
-            .accounts
-            .look(|accounts| accounts.app_account(self.app).is_none())
-        {
+        if self.shared.accounts.look(|accounts| {
+            accounts
+                .app_account(self.app)
+                .is_none_or(AppAccount::is_revoked)
+        }) {
             changes
                 .pages
                 .retain(|change| !matches!(change, PageChange::Begin { .. }));
