@@ -59,10 +59,14 @@ const PROTOCOL_FILE_TESTS: &[&str] = &[
 
 #[test]
 fn every_path_named_in_the_developer_pages_exists() {
-    for page in ["ARCHITECTURE.md", "DEVELOPING.md"] {
-        let text = fs::read_to_string(repository_root().join(page)).unwrap();
+    let mut pages = vec!["ARCHITECTURE.md".to_owned(), "DEVELOPING.md".to_owned()];
+    for entry in fs::read_dir(repository_root().join("docs/dev")).unwrap() {
+        pages.push(format!("docs/dev/{}", entry.unwrap().file_name().display()));
+    }
+    for page in pages {
+        let text = fs::read_to_string(repository_root().join(&page)).unwrap();
         let is_path = |code: &&str| {
-            let folders = ["src/", "web/src/", "tests/", "docs/"];
+            let folders = ["src/", "web/src/", "tests/", "docs/", "bench/"];
             folders.iter().any(|folder| code.starts_with(folder)) && !code.contains(['*', ' '])
         };
         for path in text.split('`').filter(is_path) {

@@ -1,4 +1,4 @@
-//! A helper for locking a mutex.
+//! A helper for locking a mutex. Before you nest two locks, read their order in `docs/dev/LOCKS.md`.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 

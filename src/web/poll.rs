@@ -45,6 +45,7 @@ const BEARER_BYTES: usize = 24;
 /// The poll sessions by their bearer tokens.
 #[derive(Debug)]
 pub struct PollSessions {
+    /// `docs/dev/LOCKS.md` has the order of locks.
     by_bearer: Mutex<HashMap<String, Arc<PollSession>>>,
     /// A session ends this long after its last poll.
     idle: Duration,

@@ -47,6 +47,7 @@ const ASK_TIMEOUT: Duration = Duration::from_secs(12);
 /// Connects the sessions of all browsers with the one link to a node. All tasks of the web bridge share this value.
 #[derive(Debug)]
 pub struct Switchboard {
+    /// `docs/dev/LOCKS.md` has the order of locks.
     core: Mutex<Core>,
     /// Notified when there is output for the node.
     pub output_ready: Notify,

@@ -51,6 +51,7 @@ const GAPS_MAX: usize = 1024;
 /// WebSocket or its polls take them.
 #[derive(Debug, Default)]
 pub struct BrowserOutbox {
+    /// `docs/dev/LOCKS.md` has the order of locks.
     state: Mutex<OutboxState>,
     /// Notified on a new frame, an answer, the end of the session, or a newer poll.
     pub changed: Notify,
