@@ -1,7 +1,7 @@
 //! Each property of a message is either carried by `chat export --all` and its import, or listed as left out.
 //!
 //! A message gains a property as a field, a kind of event, a kind of mark, or a fact that names the message. After adding
-//! one here, compare it in `tests/it/moving_from_slack/round_trip.rs`, or name it in `docs/IMPORT.md`.
+//! one here, compare it in `tests/it/import/moving_from_slack/round_trip.rs`, or name it in `docs/IMPORT.md`.
 
 use std::collections::BTreeSet;
 use std::fs;

@@ -36,7 +36,7 @@ pub use chat_node::{Config, Node, StartError, Tuning};
 ///
 /// You implement two traits: an [`Engine`](replicator::Engine) starts a [`Replicator`](replicator::Replicator), to which
 /// the node gives its data. What arrives from other nodes goes to the [`NodeHandle`](replicator::NodeHandle).
-/// `Engine` lists the duties, and `tests/it/seam/in_memory.rs` is a complete engine. This one only prints the events:
+/// `Engine` lists the duties, and `tests/it/cluster/seam/in_memory/` is a complete engine. This one only prints the events:
 ///
 /// ```
 /// use std::sync::Arc;

@@ -4,4 +4,4 @@ previous_program
 step "stories beside the previous version"
 stories --project previous
 step "a node of the previous version agrees on who has lost access"
-rust_tests access::partitions
+rust_tests sign_in::access::partitions

@@ -1,4 +1,4 @@
-//! The fuzz targets. Each takes any bytes, and panics if a parser breaks a rule. `tests/it/fuzz_seeds.rs` runs them on
+//! The fuzz targets. Each takes any bytes, and panics if a parser breaks a rule. `tests/it/harness/fuzz_seeds.rs` runs them on
 //! their seeds.
 
 mod images;

@@ -1,8 +1,8 @@
 //! An app's rooms change without a new token, unless somebody else than its creator adds one.
 
 use super::*;
-use crate::cluster::{cut_link, linked_pair};
-use crate::people_support::{mend, sign_in, wait_agreed};
+use crate::support::cluster::{cut_link, linked_pair};
+use crate::support::people::{mend, sign_in, wait_agreed};
 
 fn robots_rooms(change: &str, room: &str) -> Value {
     json!({"action": "change_app_rooms", "name": "robot", change: [room]})

@@ -3,7 +3,7 @@
 use portable_pty::CommandBuilder;
 
 use super::*;
-use crate::tui_support::Terminal;
+use crate::support::terminal::Terminal;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_noun_alone_changes_nothing_and_every_list_has_a_heading_and_json() {

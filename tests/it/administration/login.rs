@@ -26,7 +26,7 @@ impl Team {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_sign_in_by_the_terminal_client_is_enough_if_there_is_no_other_chat() {
     let team = Team::start().await;
-    let home = crate::tui_support::HomeDir::new();
+    let home = crate::support::terminal::HomeDir::new();
     let _terminal = super::terminal::as_olga(&team, &home);
     let listed = std::process::Command::new(env!("CARGO_BIN_EXE_chat"))
         .args(["room", "list"])

@@ -11,9 +11,9 @@ mod terminal;
 
 use serde_json::{Value, json};
 
-use crate::people_support::{LEADS, PASSWORD, accepted, data, ranked, room_with};
-use crate::programs::{ProgramOutput, Workspace, path_str};
 use crate::support::fixture::ChatBuilder;
+use crate::support::people::{LEADS, PASSWORD, accepted, data, ranked, room_with};
+use crate::support::programs::{ProgramOutput, Workspace, path_str};
 use crate::support::{Client, TestNode};
 
 const LISTS: [&str; 8] = [

@@ -1,7 +1,7 @@
 //! `/admin` in the real terminal client, on a screen of 80 by 24.
 
 use super::*;
-use crate::tui_support::{HomeDir, Terminal};
+use crate::support::terminal::{HomeDir, Terminal};
 
 const UP: &str = "\x1b[A";
 const DOWN: &str = "\x1b[B";

@@ -3,9 +3,8 @@
 use serde_json::json;
 
 use super::{Chat, at_node, bearer, bearer_of, curl, start_chat};
-use crate::moderation::{at_shell, promote};
-use crate::people_support::{LEADS, PASSWORD, accepted, room_with, sign_in};
 use crate::support::Client;
+use crate::support::people::{LEADS, PASSWORD, accepted, at_shell, promote, room_with, sign_in};
 
 /// Returns the header with the user's cookie.
 fn cookie(chat: &Chat, user: &Client) -> String {

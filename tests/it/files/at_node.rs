@@ -8,7 +8,7 @@ use tokio::net::TcpStream;
 
 use super::{address_in, bearer};
 use crate::support::Client;
-use crate::web_support::{Response, read_response};
+use crate::support::web::{Response, read_response};
 
 /// A file whose message has been sent.
 pub struct PostedFile {

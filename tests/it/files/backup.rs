@@ -3,10 +3,9 @@
 use serde_json::json;
 
 use super::{Chat, at_node, bridge_to, content, curl, start_chat, stored_in};
-use crate::cluster::wait_until;
-use crate::moderation::at_shell;
-use crate::people_support::accepted;
-use crate::programs::{ProgramOutput, path_str};
+use crate::support::cluster::wait_until;
+use crate::support::people::{accepted, at_shell};
+use crate::support::programs::{ProgramOutput, path_str};
 
 fn backup(chat: &Chat, name: &str, more: &[&str]) -> ProgramOutput {
     let file = chat.space.path(name);

@@ -5,9 +5,9 @@ use std::path::Path;
 use serde_json::json;
 
 use super::{Chat, at_node, bridge_to, content, curl, start_chat, stored_in};
-use crate::cluster::{cut_link, linked_pair, wait_linked, wait_until};
-use crate::programs::{RunningProgram, Workspace, path_str};
 use crate::support::Client;
+use crate::support::cluster::{cut_link, linked_pair, wait_linked, wait_until};
+use crate::support::programs::{RunningProgram, Workspace, path_str};
 
 /// Starts a further node, and waits until it is linked.
 fn join(chat: &Chat, name: &str, more: &[&str]) -> RunningProgram {

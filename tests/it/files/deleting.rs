@@ -6,10 +6,9 @@ use image::ImageFormat;
 use serde_json::json;
 
 use super::{at_node, image, stored_in};
-use crate::cluster::{linked_pair, wait_until};
-use crate::moderation::at_shell;
-use crate::people_support::{DAY_US, accepted, data, node_in_the_past};
 use crate::support::TestNode;
+use crate::support::cluster::{linked_pair, wait_until};
+use crate::support::people::{DAY_US, accepted, at_shell, data, node_in_the_past};
 
 #[tokio::test]
 async fn a_deleted_file_and_its_preview_leave_a_node_that_was_down() {

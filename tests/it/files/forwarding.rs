@@ -3,9 +3,8 @@
 use serde_json::{Value, json};
 
 use super::{Chat, address_in, bearer, bearer_of, curl, start_chat};
-use crate::moderation::{at_shell, promote};
-use crate::people_support::{PASSWORD, accepted, room_with};
 use crate::support::Client;
+use crate::support::people::{PASSWORD, accepted, at_shell, promote, room_with};
 
 /// Returns a user who has sent a file to her private room `&leads`, the message's id, and the file's address.
 async fn with_private_file(chat: &Chat) -> (Client, Value, String) {

@@ -5,11 +5,10 @@ use tokio::io::AsyncWriteExt;
 use tokio::net::TcpStream;
 
 use super::{Chat, at_node, bearer, content, start_chat, stored_in};
-use crate::cluster::wait_until;
-use crate::moderation::promote;
-use crate::people_support::{PASSWORD, accepted};
+use crate::support::cluster::wait_until;
+use crate::support::people::{PASSWORD, accepted, promote};
+use crate::support::web::read_response;
 use crate::support::{Client, TestNode};
-use crate::web_support::read_response;
 
 /// Announces an upload at the bridge, and returns the refusal, which must come without a byte of the body.
 async fn refusal(chat: &Chat, user: &Client, size: usize) -> (u16, String) {
@@ -17,7 +16,7 @@ async fn refusal(chat: &Chat, user: &Client, size: usize) -> (u16, String) {
     let more = "Host: localhost\r\nExpect: 100-continue\r\nConnection: close";
     let bridge = chat.port("web");
     let request = format!("{head}\r\n{more}\r\n\r\n");
-    let answer = crate::web_support::send_raw(bridge, request.as_bytes()).await;
+    let answer = crate::support::web::send_raw(bridge, request.as_bytes()).await;
     (answer.status, answer.json()["message"].to_string())
 }
 

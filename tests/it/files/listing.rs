@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 
 use super::{at_node, start_chat};
-use crate::cluster::wait_until;
-use crate::people_support::{LEADS, accepted, room_with};
+use crate::support::cluster::wait_until;
+use crate::support::people::{LEADS, accepted, room_with};
 use crate::support::{Client, TestNode};
 
 /// Repeats a request until the search index is complete, and returns the answer.

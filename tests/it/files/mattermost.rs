@@ -8,7 +8,7 @@ use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
 use super::{address_in, at_node, content, image, start_chat, stored_in};
-use crate::programs::path_str;
+use crate::support::programs::path_str;
 use crate::support::texts;
 
 const FOLDER: &str = "20240101/teams/noteam/channels/c/users/u/f";

@@ -19,10 +19,10 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use crate::programs::{ProgramOutput, RunningProgram, Workspace, path_str};
 use crate::support::Client;
 use crate::support::fixture::{Chat, ChatBuilder};
-use crate::web_support::{Response, parse_response};
+use crate::support::programs::{ProgramOutput, RunningProgram, Workspace, path_str};
+use crate::support::web::{Response, parse_response};
 
 fn start_chat(node_options: &[&str]) -> Chat {
     ChatBuilder::default()

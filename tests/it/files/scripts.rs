@@ -3,9 +3,8 @@
 use serde_json::{Value, json};
 
 use super::{Chat, address_in, bearer, bearer_of, content, curl, start_chat, stored_in};
-use crate::moderation::at_shell;
-use crate::people_support::PASSWORD;
-use crate::programs::ProgramOutput;
+use crate::support::people::{PASSWORD, at_shell};
+use crate::support::programs::ProgramOutput;
 use crate::support::{Client, texts};
 
 fn newest_text(chat: &Chat) -> Value {

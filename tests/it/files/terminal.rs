@@ -6,8 +6,8 @@ use std::os::unix::fs::PermissionsExt;
 use image::{DynamicImage, ImageFormat, Rgb, RgbImage};
 
 use super::{Chat, content, image, start_chat};
-use crate::programs::path_str;
-use crate::tui_support::{HomeDir, Terminal};
+use crate::support::programs::path_str;
+use crate::support::terminal::{HomeDir, Terminal};
 
 const SELECT: &str = "\x1bm";
 const ATTACH: &str = "\x16";

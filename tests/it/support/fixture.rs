@@ -6,9 +6,8 @@ use std::path::{Path, PathBuf};
 use serde_json::json;
 
 use super::{Client, TestNode};
-use crate::moderation::at_shell;
-use crate::people_support::{PASSWORD, accepted, data};
-use crate::programs::{RunningProgram, Workspace};
+use crate::support::people::{PASSWORD, accepted, at_shell, data};
+use crate::support::programs::{RunningProgram, Workspace};
 
 /// The node `n1` and its bridge, each in its own process. Some topics add methods to it.
 pub struct Chat {

@@ -1,0 +1,295 @@
+//! Tests an agent's access by `chat mcp`. `tests/e2e/mcp.test.mjs` replays the requests of the official clients.
+
+use std::io::{BufRead, BufReader, Write};
+use std::process::Stdio;
+
+use super::*;
+use crate::support::people::room_with;
+
+impl Team {
+    /// Runs `chat mcp` until it has answered these lines.
+    fn mcp(&self, options: &[&str], input: &str) -> Vec<Value> {
+        let output = self
+            .chat
+            .space
+            .run_with("chat", &[&["mcp"], options].concat(), input);
+        let output = output.assert_success();
+        output
+            .lines()
+            .map(|line| serde_json::from_str(line).unwrap())
+            .collect()
+    }
+
+    fn call(&self, options: &[&str], tool: &str, arguments: &Value) -> Value {
+        let params = json!({"name": tool, "arguments": arguments});
+        let request = json!({"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": params});
+        self.mcp(options, &format!("{request}\n")).remove(0)
+    }
+
+    /// Starts the app's server with these timers, and writes a line to it. Its input stays open.
+    fn start_agent(&self, timers: &str, line: &[u8]) -> Child {
+        let token = self.chat.space.path("deploy");
+        let mut command = self
+            .chat
+            .space
+            .command("chat", &["mcp", "--token-file", path_str(&token)]);
+        command.env(chat_common::timers::VARIABLE, timers);
+        let mut agent = command.stdin(Stdio::piped()).spawn().unwrap();
+        write_line(&mut agent, line);
+        agent
+    }
+
+    async fn ask_as_agent(&mut self, timers: &str) -> Asking {
+        let arguments = json!({"room": "ops", "question": "Restart db2?", "to": ["bo"]});
+        let params = json!({"name": "ask", "arguments": arguments});
+        let call = json!({"id": 1, "method": "tools/call", "params": params});
+        let agent = self.start_agent(timers, call.to_string().as_bytes());
+        Asking::new(agent, &mut self.bo).await
+    }
+}
+
+fn write_line(agent: &mut Child, line: &[u8]) {
+    let input = agent.stdin.as_mut().unwrap();
+    input.write_all(&[line, b"\n"].concat()).unwrap();
+}
+
+fn cursor_of(result: &str) -> Option<i64> {
+    let (_, rest) = result.split_once("with the cursor ")?;
+    rest.lines().next()?.parse().ok()
+}
+
+fn result_text(response: &Value) -> &str {
+    text(&response["result"]["content"][0]["text"])
+}
+
+#[tokio::test]
+async fn a_persons_agent_only_reads_and_an_apps_agent_also_writes() {
+    let team = Team::start().await;
+    let token = team.chat.space.path("deploy");
+    let list = r#"{"jsonrpc":"2.0","id":1,"method":"tools/list"}"#;
+    for (options, expected) in [
+        (&[][..], "unread read search"),
+        (
+            &["--token-file", path_str(&token)],
+            "read search send ask wait",
+        ),
+    ] {
+        let response = team.mcp(options, list).remove(0);
+        let tools = response["result"]["tools"].as_array().unwrap();
+        assert_eq!(
+            Vec::from_iter(tools.iter().map(|tool| text(&tool["name"]))).join(" "),
+            expected
+        );
+        assert!(response.to_string().len() < 4000);
+    }
+    let refused = team.call(&[], "send", &json!({"room": "ops", "text": "hello"}));
+    assert_eq!(refused["error"]["code"], -32602);
+}
+
+#[tokio::test]
+async fn private_rooms_and_direct_messages_are_read_only_with_the_option() {
+    let mut team = Team::start().await;
+    room_with(&mut team.bo, &["ann"]).await;
+    team.bo.join("&leads").await;
+    team.ann.join("&leads").await;
+    for (room, as_ann_calls_it) in [("&leads", "&leads"), ("@ann", "@bo")] {
+        let id = post(&mut team.bo, room, "pelican salaries", None).await;
+        for (tool, arguments) in [
+            ("unread", json!({})),
+            ("unread", json!({"room": as_ann_calls_it})),
+            ("search", json!({"query": "pelican"})),
+            (
+                "search",
+                json!({"query": "pelican", "room": as_ann_calls_it}),
+            ),
+            ("read", json!({"room": as_ann_calls_it})),
+            ("read", json!({"message": id})),
+        ] {
+            let reads = |options: &[&str]| {
+                result_text(&team.call(options, tool, &arguments)).contains("salaries")
+            };
+            assert_eq!(
+                (reads(&[]), reads(&["--private"])),
+                (false, true),
+                "{tool} {arguments}"
+            );
+        }
+    }
+}
+
+#[tokio::test]
+async fn the_names_of_private_rooms_are_neither_listed_nor_suggested() {
+    let mut team = Team::start().await;
+    room_with(&mut team.ann, &[]).await;
+    for (options, has_private) in [(&[][..], false), (&["--private"], true)] {
+        let rooms = team.call(options, "read", &json!({}));
+        assert!(result_text(&rooms).contains("## ops\n"), "{rooms}");
+        assert_eq!(
+            result_text(&rooms).contains("leads"),
+            has_private,
+            "{rooms}"
+        );
+    }
+    assert!(!result_text(&team.call(&[], "read", &json!({"room": "lead"}))).contains("leads"));
+}
+
+#[tokio::test]
+async fn the_cursor_of_unread_skips_nothing_after_another_room_was_read() {
+    let mut team = Team::start().await;
+    for n in 0..40 {
+        for room in ["ops", "hiring"] {
+            post(
+                &mut team.bo,
+                room,
+                &format!("{room} {n}. {}", "x".repeat(400)),
+                None,
+            )
+            .await;
+        }
+    }
+    let first = team.call(&[], "unread", &json!({}));
+    accepted(
+        &mut team.ann,
+        json!({"type": "mark_read", "room": "hiring"}),
+    )
+    .await;
+    let rest = team.call(
+        &[],
+        "unread",
+        &json!({"cursor": cursor_of(result_text(&first))}),
+    );
+    let both = [result_text(&first), result_text(&rest)].concat();
+    assert!((0..40).all(|n| both.contains(&format!("ops {n}."))));
+}
+
+#[tokio::test]
+async fn the_cursors_of_a_long_room_and_of_its_unread_messages_lead_through_each_message_once() {
+    let mut team = Team::start().await;
+    for n in 0..120 {
+        post(
+            &mut team.bo,
+            "ops",
+            &format!("entry {n}. {}", "x".repeat(500)),
+            None,
+        )
+        .await;
+    }
+    for tool in ["read", "unread"] {
+        let mut arguments = json!({"room": "ops"});
+        let mut all = String::new();
+        loop {
+            let response = team.call(&[], tool, &arguments);
+            let page = result_text(&response);
+            assert!(page.len() < 20_200);
+            all += page;
+            let Some(cursor) = cursor_of(page) else { break };
+            arguments["cursor"] = json!(cursor);
+        }
+        assert!(
+            (0..120).all(|n| all.matches(&format!("entry {n}.")).count() == 1),
+            "{tool}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn a_malformed_or_overlong_line_gets_an_error_and_the_server_goes_on() {
+    let team = Team::start().await;
+    let overlong = format!(
+        r#"{{"id":1,"method":"ping","params":"{}"}}"#,
+        "x".repeat(3 << 20)
+    );
+    let lines = [
+        "{not json",
+        &overlong,
+        "[]",
+        r#"{"id":2,"method":"prompts/list"}"#,
+        r#"{"id":3,"method":"ping"}"#,
+    ];
+    let responses = team.mcp(&[], &lines.join("\n"));
+    let codes = Vec::from_iter(
+        responses
+            .iter()
+            .map(|response| response["error"]["code"].as_i64()),
+    );
+    assert_eq!(
+        codes,
+        [Some(-32700), Some(-32600), Some(-32600), Some(-32601), None]
+    );
+    let misspelt = team.call(&[], "read", &json!({"channel": "ops"}));
+    assert!(
+        misspelt["result"]["isError"] == true && result_text(&misspelt).contains("room"),
+        "{misspelt}"
+    );
+}
+
+#[tokio::test]
+async fn half_an_emoji_and_a_stray_byte_are_replaced() {
+    let mut team = Team::start().await;
+    let call = b"{\"id\":1,\"method\":\"tools/call\",\"params\":{\"name\":\"send\",\"arguments\":{\"room\":\"ops\",\"text\":\"cut \\ud83d caf\xe9\"}}}";
+    let answer = finish(team.start_agent("", call)).assert_success();
+    assert!(answer.contains("Sent to ops"), "{answer}");
+    assert_eq!(
+        team.bo.next("new_message").await["text"],
+        "cut \u{fffd} caf\u{fffd}"
+    );
+}
+
+#[tokio::test]
+async fn a_question_says_that_its_agent_has_gone_during_the_call_or_after_it() {
+    let mut team = Team::start().await;
+    for (timers, has_returned) in [("mcp-wait=600000", false), ("mcp-wait=1", true)] {
+        let mut asking = team.ask_as_agent(timers).await;
+        let id = asking.id();
+        if has_returned {
+            let mut output = BufReader::new(asking.program.stdout.as_mut().unwrap()).lines();
+            assert!(output.next().unwrap().unwrap().contains("call wait"));
+        }
+        // This closes the server's input.
+        asking.finish().assert_success();
+        team.wait_for_end_of_waiting(&id).await;
+    }
+}
+
+#[tokio::test]
+async fn a_question_says_that_its_call_was_cancelled() {
+    let mut team = Team::start().await;
+    let mut asking = team.ask_as_agent("mcp-wait=600000").await;
+    let cancel = br#"{"method":"notifications/cancelled","params":{"requestId":1}}"#;
+    write_line(&mut asking.program, cancel);
+    team.wait_for_end_of_waiting(&asking.id()).await;
+    assert_eq!(asking.finish().assert_success(), "");
+}
+
+#[tokio::test]
+async fn a_question_says_that_its_agent_no_longer_calls_wait() {
+    let mut team = Team::start().await;
+    let asking = team.ask_as_agent("mcp-wait=1,mcp-idle=40").await;
+    team.wait_for_end_of_waiting(&asking.id()).await;
+    asking.finish().assert_success();
+}
+
+#[tokio::test]
+async fn a_question_says_that_its_agent_has_gone_after_a_wait_that_failed() {
+    let space = Workspace::with_timers("sync-nodes=100");
+    let first = space.node("n1", &[]);
+    let second = space.node("n2", &["--join", &first.peer_address()]);
+    let mut team = Team::start_with(ChatBuilder::default().running_node(space, first)).await;
+    let mut asking = team.ask(&["--to", "bo"]).await;
+    let id = asking.id();
+    let has_reactions = |frame: &Value| frame["reactions"]["👎"] == json!(["deploy"]);
+    team.bo.next_where("the reactions", has_reactions).await;
+    asking.program.kill().unwrap();
+    asking.finish();
+    react(&mut team.bo, &id, "👍").await;
+    second.stop();
+
+    let params = json!({"name": "wait", "arguments": {"id": id}});
+    let call = json!({"id": 1, "method": "tools/call", "params": params});
+    let mut agent = team.start_agent("", call.to_string().as_bytes());
+    let mut output = BufReader::new(agent.stdout.as_mut().unwrap()).lines();
+    let answer = output.next().unwrap().unwrap();
+    assert!(answer.contains("cannot tell whether"), "{answer}");
+    finish(agent).assert_success();
+    team.wait_for_end_of_waiting(&id).await;
+}

@@ -1,0 +1,9 @@
+//! Tests the commands for scripts and AI agents, and `chat doctor`.
+
+mod agents;
+pub mod doctor;
+mod export;
+mod report_recipes;
+mod scripts;
+mod send;
+mod shared_name;

@@ -1,0 +1,154 @@
+//! A notification's Acknowledge button, from the push to the bridge's `POST /ack`.
+
+use chat_protocol::cluster_secret::Secret;
+use chat_protocol::paging::AckToken;
+use chat_protocol::time_units::DAY_US;
+use serde_json::{Value, json};
+
+use super::on_call_team::Team;
+use crate::support::people::accepted;
+use crate::support::web::get;
+
+/// Returns a team in which ann has been paged about DiskFull, and the token of her notification.
+async fn paged_team() -> (Team, String) {
+    let mut team = Team::start(300_000).await;
+    team.page_about("DiskFull").await;
+    let token = team.next_push("ann", "5").await.ack_token();
+    (team, token)
+}
+
+/// Returns the token after a change, signed with the chat's own secret.
+fn signed_again(team: &Team, token: &str, change: impl FnOnce(&mut AckToken)) -> String {
+    let secret = std::fs::read(team.chat.space.path(".local/share/chat/secret")).unwrap();
+    let key = Secret::new(secret.trim_ascii()).unwrap().ack_key();
+    let mut token = AckToken::verify(token, &key).unwrap();
+    change(&mut token);
+    token.sign(&key)
+}
+
+async fn first_page(team: &mut Team) -> Value {
+    accepted(&mut team.olga, json!({"type": "urgent_messages"})).await["messages"][0].take()
+}
+
+#[tokio::test]
+async fn the_button_acknowledges_its_page_as_its_person_and_leaves_a_later_one() {
+    let mut team = Team::start(300_000).await;
+    team.page_about("DiskFull").await;
+    let push = team.next_push("ann", "5").await;
+    let token = push.ack_token();
+    assert_eq!(
+        push.button(),
+        json!({"action": "http", "label": "Acknowledge", "method": "POST", "url": "https://chat.example/ack", "body": token})
+    );
+    assert_eq!(
+        push.query("click").unwrap(),
+        format!("https://chat.example/#ops&ack={token}")
+    );
+    assert_eq!(get(team.chat.port("web"), "/ack").await.status, 405);
+    team.page_about("ShopDown").await;
+
+    assert_eq!(
+        team.press(&token).await,
+        (200, "You have acknowledged 1 page.".to_owned())
+    );
+    assert_eq!(team.states().await, ["acknowledged", "open"]);
+    assert_eq!(
+        first_page(&mut team).await["acknowledged_by"]["name"],
+        "ann"
+    );
+    assert_eq!(team.press(&token).await.0, 200, "a second press");
+    assert_eq!(team.states().await, ["acknowledged", "open"]);
+}
+
+#[tokio::test]
+async fn one_button_acknowledges_all_that_its_notification_has_announced() {
+    let (mut team, _) = paged_team().await;
+    team.page_about("ShopDown").await;
+    let token = team.next_push("ann", "5").await.ack_token();
+    assert_eq!(team.press(&token).await.1, "You have acknowledged 2 pages.");
+    assert_eq!(team.states().await, ["acknowledged", "acknowledged"]);
+}
+
+#[tokio::test]
+async fn an_older_page_that_reaches_the_person_later_stays_open() {
+    let (mut team, _) = paged_team().await;
+    let sent = team.olga.say("ops", "@bo the shop is down").await;
+    accepted(&mut team.olga, json!({"type": "urgent", "id": sent["id"]})).await;
+    let token = team.next_push("bo", "5").await.ack_token();
+    team.run("group set oncall ann bo");
+    team.next_push("bo", "5").await;
+    team.press(&token).await;
+    assert_eq!(team.states().await, ["open", "acknowledged"]);
+}
+
+#[tokio::test]
+async fn an_altered_or_expired_token_and_one_of_another_person_change_nothing() {
+    let (mut team, token) = paged_team().await;
+    let ann = team.ann.session["uid"].as_str().unwrap().to_owned();
+    let bo = team.bo.session["uid"].as_str().unwrap().to_owned();
+    let expired = signed_again(&team, &token, |token| token.sent_at.0 -= DAY_US + 1);
+    let of_bo = signed_again(&team, &token, |token| {
+        token.uid = bo.clone().try_into().unwrap()
+    });
+    for wrong in ["", &token[1..], &token.replace(&ann, &bo), &expired, &of_bo] {
+        assert_eq!(team.press(wrong).await.0, 403, "{wrong}");
+    }
+    assert_eq!(team.states().await, ["open"]);
+}
+
+#[tokio::test]
+async fn a_token_opens_no_session() {
+    let (team, token) = paged_team().await;
+    let mut stranger = team.chat.node.connect().await;
+    let sign_in = json!({"type": "user_join", "token": token});
+    assert_eq!(stranger.error_code(sign_in).await, "bad_token");
+}
+
+#[tokio::test]
+async fn a_token_ends_with_its_device() {
+    let (mut team, token) = paged_team().await;
+    let device =
+        accepted(&mut team.ann, json!({"type": "notify"})).await["targets"][0]["id"].take();
+    accepted(
+        &mut team.ann,
+        json!({"type": "notify_target", "id": device, "on": false}),
+    )
+    .await;
+    assert_eq!(team.press(&token).await.0, 403);
+    assert_eq!(team.states().await, ["open"]);
+}
+
+#[tokio::test]
+async fn a_token_ends_with_a_ban_and_does_not_come_back_when_that_is_lifted() {
+    let (mut team, token) = paged_team().await;
+    for line in ["user ban ann --yes", "user unban ann --yes"] {
+        team.run(line);
+        assert_eq!(team.press(&token).await.0, 403, "{line}");
+    }
+    assert_eq!(team.states().await, ["open"]);
+}
+
+#[tokio::test]
+async fn wrong_tokens_are_limited_and_the_right_one_passes_them() {
+    let (mut team, token) = paged_team().await;
+    let mut statuses = Vec::new();
+    for _ in 0..50 {
+        statuses.push(team.press(&token[1..]).await.0);
+    }
+    assert!(
+        statuses[0] == 403 && statuses.contains(&429),
+        "{statuses:?}"
+    );
+    assert_eq!(team.press(&token).await.0, 200);
+    assert_eq!(team.states().await, ["acknowledged"]);
+}
+
+#[tokio::test]
+async fn a_page_that_this_node_lacks_is_not_reported_as_acknowledged() {
+    let (team, token) = paged_team().await;
+    let unknown = "p3x9q8hd72nb.5b1c".to_owned().try_into().unwrap();
+    let token = signed_again(&team, &token, |token| {
+        token.pages = vec![token.mark_of(&unknown)]
+    });
+    assert_eq!(team.press(&token).await.0, 503);
+}

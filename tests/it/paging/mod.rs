@@ -1,0 +1,11 @@
+//! Tests pages: urgent messages, alerts, rotations and heartbeats, from their cause to the phones.
+
+mod alerts;
+mod button;
+mod device_tests;
+mod linked_rotations;
+mod monitors;
+mod on_call;
+pub mod on_call_team;
+mod page_commands;
+pub mod urgent;
