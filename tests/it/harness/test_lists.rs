@@ -50,13 +50,20 @@ fn each_topic_keeps_a_quick_test() {
     for listed in lines_of(SLOW_TESTS).chain(lines_of(SELF_TESTS)) {
         quick.retain(|test| !test.contains(listed));
     }
-    for (topic, _) in all.iter().filter_map(|test| test.split_once("::")) {
-        let topic = format!("{topic}::");
+    for topic in all.iter().map(|test| topic_of(test)) {
+        let is_listed_whole = lines_of(SLOW_TESTS).any(|listed| listed == topic);
+        let has_quick_test = quick.iter().any(|test| test.starts_with(topic));
         assert!(
-            quick.iter().any(|test| test.starts_with(&topic)),
+            has_quick_test || is_listed_whole,
             "./test runs nothing of {topic}"
         );
     }
+}
+
+/// Returns the folder and the module in it, such as `rooms::access::`. For a test directly in a folder, it returns the folder.
+fn topic_of(test: &str) -> &str {
+    let (at, separator) = test.match_indices("::").take(2).last().unwrap();
+    &test[..at + separator.len()]
 }
 
 fn lines_of(list: &str) -> impl Iterator<Item = &str> {
