@@ -23,8 +23,9 @@ pub use self::change::Change;
 pub use self::change_list::ChangeList;
 pub use self::credentials::{PasswordHash, SignedOn, TokenId, UsedCode};
 pub use self::tickets::{ExternalTerms, TicketId, TicketPurpose};
-use super::ids::{Origin, Seq, Ts, Uid, VersionVector};
+use super::ids::{Origin, Seq, Uid, VersionVector};
 use super::names::{RoomName, UserName};
+use super::time::Ts;
 
 /// One decision about a person or the chat, such as a new rank. It never changes after it was made, except that nodes
 /// erase password hashes and personal data that cannot count any more.

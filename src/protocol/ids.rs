@@ -1,4 +1,4 @@
-//! Ids of users, messages and events, and times.
+//! Ids of users, messages and events.
 
 mod entries;
 
@@ -11,23 +11,6 @@ use serde::{Deserialize, Serialize, Serializer};
 use super::error::{ErrorCode, Refusal};
 use super::limits::{NONCE_BYTES_MAX, SINCE_ORIGINS_MAX};
 use entries::Entries;
-
-/// Microseconds since the Unix epoch, UTC.
-#[derive(
-    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
-)]
-#[serde(transparent)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(type = "number"))]
-pub struct Ts(pub i64);
-
-impl Ts {
-    /// Returns whether this time lies within the last `span_us` microseconds before `now`. Returns false for a time
-    /// after `now`, which means that the clock was set back. If that case returned true, a caller that waits for the
-    /// span to pass would also have to wait for the clock to catch up.
-    pub fn is_within(self, span_us: i64, now: Ts) -> bool {
-        (0..span_us).contains(&(now.0.saturating_sub(self.0)))
-    }
-}
 
 /// An event's number in the log that contains it, counted from 1 without gaps. It stays below 2^53, so that every JSON
 /// reader holds it exactly.

@@ -22,6 +22,7 @@ mod people;
 pub mod register;
 pub mod requests;
 mod texts;
+pub mod time;
 pub mod time_units;
 
 #[cfg(test)]
@@ -40,10 +41,11 @@ pub use client::{Claim, HistoryRange, Re, Request};
 pub use error::{ErrorCode, Refusal};
 pub use event::{Body, Event};
 pub use frames::response::Response;
-pub use ids::{MessageId, Nonce, Origin, Seq, Ts, Uid, VersionVector};
+pub use ids::{MessageId, Nonce, Origin, Seq, Uid, VersionVector};
 pub use names::{FIRST_ROOM, NameKey, RoomKey, RoomName, RoomRef, UserName, is_name_char};
 pub use requests::answer::ServerFrame;
 pub use requests::table::ClientFrame;
 pub use requests::{answer, table as request};
 pub use text::Text;
 pub use texts::plural::counted;
+pub use time::Ts;

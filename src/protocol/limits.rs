@@ -1,6 +1,10 @@
 //! Every limit of the protocol, with its unit and its reason. `docs/PROTOCOL.md` lists them.
 
+use std::time::Duration;
+
 use serde::{Deserialize, Serialize};
+
+use crate::time::micros;
 
 /// The version of the protocol. A server announces it in its first frame, `connect`.
 pub const PROTOCOL_VERSION: u32 = 1;
@@ -76,14 +80,16 @@ pub const SESSION_ROOMS_MAX: usize = 200;
 /// Greatest number of users that a `room` frame lists. If a room has more, the answer to `who` lists them all.
 pub const ROOM_USERS_LISTED: usize = 100;
 
-/// How far, in microseconds, an event's timestamp may be ahead of the local clock and still be trusted. To keep events
-/// in order, a node gives each new event a later timestamp than all events that it has stored. It makes an exception
-/// for events that are further ahead than this limit, because they probably come from a wrong clock.
-pub const CLOCK_AHEAD_MAX_US: i64 = 10_000_000;
+/// How far an event's timestamp may be ahead of the local clock and still be trusted. To keep events in order, a node
+/// gives each new event a later timestamp than all events that it has stored. It makes an exception for events that are
+/// further ahead than this limit, because they probably come from a wrong clock.
+pub const CLOCK_AHEAD_MAX: Duration = Duration::from_secs(10);
+pub const CLOCK_AHEAD_MAX_US: i64 = micros(CLOCK_AHEAD_MAX);
 
-/// A node marks a message as late if the message arrives more than this many microseconds after its time `ts`, and the
-/// room already has newer messages. Clients then show that the message came late.
-pub const LATE_AFTER_US: i64 = 5_000_000;
+/// A node marks a message as late if the message arrives more than this long after its time `ts`, and the room already
+/// has newer messages. Clients then show that the message came late.
+pub const LATE_AFTER: Duration = Duration::from_secs(5);
+pub const LATE_AFTER_US: i64 = micros(LATE_AFTER);
 
 /// Maximum connections from one address to a node. A team of 1,000 may share the address of its office, each person with
 /// a terminal and some tabs.
@@ -136,12 +142,13 @@ pub const TEAM_ROOMS_MAX: usize = 20;
 /// Maximum devices on which a member is signed in. Their list fits into one line.
 pub const DEVICES_MAX: usize = 2_000;
 
-/// A device that was used for less than [`DEVICE_IN_USE_US`] is signed out after this many later sign-ins of its user.
+/// A device that was used for less than [`DEVICE_IN_USE`] is signed out after this many later sign-ins of its user.
 /// Otherwise a script that keeps signing in with a password would use up [`DEVICES_MAX`].
 pub const ABANDONED_DEVICE_SIGN_INS: usize = 1_000;
 
-/// Microseconds between a device's sign-in and its last use from which the device counts as being in use: an hour.
-pub const DEVICE_IN_USE_US: i64 = 3600 * 1_000_000;
+/// The time between a device's sign-in and its last use from which the device counts as being in use.
+pub const DEVICE_IN_USE: Duration = Duration::from_hours(1);
+pub const DEVICE_IN_USE_US: i64 = micros(DEVICE_IN_USE);
 
 /// Maximum reactions to one message, and maximum bytes of their emoji and names. A page with the message fits into a
 /// line.

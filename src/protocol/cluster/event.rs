@@ -2,9 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::ids::{MessageId, Nonce, Origin, Seq, Ts, Uid};
+use crate::ids::{MessageId, Nonce, Origin, Seq, Uid};
 use crate::names::{RoomKey, UserName};
 use crate::text::Text;
+use crate::time::Ts;
 
 /// An entry of the log, as nodes store and exchange it. It never changes, except that its content can be erased.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -15,11 +15,12 @@ use serde::{Deserialize, Serialize};
 
 use crate::event::{Body, Event};
 use crate::fact::Fact;
-use crate::ids::{Origin, Seq, Ts, Uid, VersionVector};
+use crate::ids::{Origin, Seq, Uid, VersionVector};
 use crate::names::{RoomKey, UserName};
 use crate::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};
 use crate::soft::SoftPage;
 use crate::stats::NodeFigures;
+use crate::time::Ts;
 
 /// The protocol version that a node sends in `Hello`. Increase it only for an incompatible change, not for new frames
 /// or fields. Version 0.7.0 names the same protocol 1, 2 or 3, depending on its data.

@@ -6,8 +6,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::ids::{Ts, Uid};
+use crate::ids::Uid;
 use crate::names::{RoomName, UserName};
+use crate::time::Ts;
 
 /// The part of a user's state that others see: the name and the away flag. If two nodes disagree, the most recently set
 /// value of each field wins, so that all nodes converge.

@@ -5,8 +5,8 @@
 
 use std::sync::LazyLock;
 
-use crate::ids::{Origin, Seq, Ts, VersionVector};
-use crate::time_units::DAY_US;
+use crate::ids::{Origin, Seq, VersionVector};
+use crate::time::{DAY, Ts, days, micros};
 
 /// The name of the entry. No log has it, because the name of a log contains a hyphen or a colon.
 pub static RETIRED: LazyLock<Origin> =
@@ -18,11 +18,11 @@ pub struct EpochDay(pub u32);
 
 impl EpochDay {
     pub fn of(ts: Ts) -> EpochDay {
-        EpochDay((ts.0.max(0) / DAY_US) as u32)
+        EpochDay((ts.0.max(0) / micros(DAY)) as u32)
     }
 
     pub fn start(self) -> Ts {
-        Ts(i64::from(self.0).saturating_mul(DAY_US))
+        Ts(0) + days(self.0)
     }
 
     #[must_use]

@@ -4,13 +4,16 @@
 //! Soft state is not in the event log, because that log keeps every event and would grow whenever somebody reads a
 //! room.
 
+use std::time::Duration;
+
 use serde::{Deserialize, Serialize};
 
-use crate::ids::{Origin, Seq, Ts, Uid};
+use crate::ids::{Origin, Seq, Uid};
 use crate::names::{RoomKey, RoomName};
 use crate::presence::UserRecord;
 pub use crate::register::{OWN_ROOMS, REMOVALS, REMOVALS_READER};
 use crate::register::{Register, Switch};
+use crate::time::Ts;
 
 /// A row of soft state: a room, a user, a read marker or a device. All nodes store and exchange these rows, beside the
 /// log of events.
@@ -40,9 +43,9 @@ pub enum SoftRow {
     Device(DeviceRecord),
 }
 
-/// A sign-in counts as new for this many microseconds. If this node learns of a new sign-in on another node, it
-/// notifies the user's other devices.
-const NEW_FOR_US: i64 = 600 * 1_000_000;
+/// A sign-in counts as new for this long. If this node learns of a new sign-in on another node, it notifies the user's
+/// other devices.
+const NEW_FOR: Duration = Duration::from_mins(10);
 
 /// A device on which a member has signed in. If two nodes have different records of a device, the one with the later
 /// `last_seen` wins.
@@ -64,7 +67,7 @@ pub struct DeviceRecord {
 impl DeviceRecord {
     /// Returns whether the device has just signed in, and was not seen since.
     pub fn is_new(&self, now: Ts) -> bool {
-        self.last_seen == self.signed_in_at && now.0 - self.signed_in_at.0 < NEW_FOR_US
+        self.last_seen == self.signed_in_at && now.since(self.signed_in_at) < NEW_FOR
     }
 
     /// Merges two records of the same device. The result does not depend on their order, so all nodes keep the same

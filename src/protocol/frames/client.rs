@@ -6,9 +6,10 @@ use serde::{Deserialize, Serialize, Serializer};
 
 use crate::ClientFrame;
 use crate::accounts::{APP_TOKEN_PREFIX, TicketCode};
-use crate::ids::{MessageId, Ts, VersionVector};
+use crate::ids::{MessageId, VersionVector};
 use crate::names::UserName;
 use crate::requests::Lane;
+use crate::time::Ts;
 
 /// The id that a client gives to a request (the field `re`). The response to the request carries the same id.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

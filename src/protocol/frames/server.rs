@@ -8,9 +8,10 @@ use serde::{Deserialize, Serialize};
 use crate::accounts::Access;
 use crate::error::{ErrorCode, Refusal};
 use crate::fact::Rank;
-use crate::ids::{MessageId, Nonce, Origin, Seq, Ts, Uid, VersionVector};
+use crate::ids::{MessageId, Nonce, Origin, Seq, Uid, VersionVector};
 use crate::limits::Limits;
 use crate::names::RoomRef;
+use crate::time::Ts;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]

@@ -1,6 +1,7 @@
 //! Judges the chat's health from the reports of its nodes. It reads no clock.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use super::alarm::{Alarm, AlarmKind};
 use super::fitness::Fitness;
@@ -11,8 +12,8 @@ use crate::Ts;
 /// Maximum alarms in the result. The most urgent ones stay.
 const ALARMS_MAX: usize = 100;
 
-/// A node should have links to all other nodes within this many microseconds after its start.
-const LINKED_WITHIN_US: i64 = 10_000_000;
+/// A node should have links to all other nodes this soon after its start.
+const LINKED_WITHIN: Duration = Duration::from_secs(10);
 
 /// `members` are all nodes and bridges that count. `reports` are those of the nodes that the caller reaches. Alarms that
 /// follow from several reports have the time 0, because only the caller can know when they began.
@@ -121,7 +122,7 @@ fn isolation(members: &[(Member, Presence)], nodes_up: &[&Member]) -> Option<Ala
 
 /// A node cannot report that it lacks a link to a node of which it has never heard.
 fn links_never_made(report: &NodeReport, nodes_up: &[&Member], now: Ts) -> Vec<Alarm> {
-    let is_settled = |node: &Member| now.0.saturating_sub(node.started.0) >= LINKED_WITHIN_US;
+    let is_settled = |node: &Member| now.since(node.started) >= LINKED_WITHIN;
     let is_reported = |name: &str| {
         let mut alarms = report.alarms.iter();
         alarms.any(|alarm| alarm.kind == AlarmKind::NoLink && alarm.subject == name)
@@ -208,7 +209,7 @@ mod tests {
 
     fn member(role: Role, name: &str, host: &str, state: Presence) -> (Member, Presence) {
         let absence = Absence {
-            since: Ts(NOW.0 - 12_000_000),
+            since: NOW - Duration::from_secs(12),
             is_planned: false,
         };
         let member = Member {

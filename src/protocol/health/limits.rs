@@ -1,10 +1,13 @@
 //! The figures at which a node or a certificate gets a warning.
 
+use std::time::Duration;
+
 use super::alarm::{Alarm, AlarmKind};
 use super::units::{count, micros, percent};
 use super::verdict::lasted;
 use crate::Ts;
 use crate::stats::NodeFigures;
+use crate::time::days;
 
 /// If a node needs more than this many microseconds to store a message (99th percentile), a warning says that its disk
 /// may be slow.
@@ -23,8 +26,8 @@ pub const STORE_QUEUE_WARNING: u32 = 1_000;
 /// If a node uses more than this percentage of a processor core, a warning appears.
 pub const CPU_WARNING: f64 = 90.0;
 
-/// A warning appears if the https certificate of a web bridge expires within this many seconds: two weeks.
-pub const CERTIFICATE_WARNING_S: i64 = 14 * 86_400;
+/// A warning appears if the https certificate of a web bridge expires within this time.
+pub const CERTIFICATE_WARNING: Duration = days(14);
 
 /// A node's recent load, calculated from its earlier figures.
 #[derive(Clone, Copy, Debug, Default)]
@@ -77,12 +80,12 @@ pub fn exceeded_limits(figures: &NodeFigures, load: RecentLoad) -> Vec<Alarm> {
 
 /// Returns an alarm if a certificate has expired or expires soon. `certificate` begins the text.
 pub fn certificate_alarm(certificate: &str, expires: Ts, now: Ts) -> Option<Alarm> {
-    let left_s = expires.0.saturating_sub(now.0) / 1_000_000;
-    if left_s <= 0 {
+    let left = expires.since(now);
+    if left.as_secs() == 0 {
         let ago = lasted(expires, now);
         let text = format!("{certificate} expired {ago} ago: browsers cannot open the web app");
         return Some(Alarm::new(AlarmKind::CertificateExpired, text));
     }
     let text = format!("{certificate} expires in {}", lasted(now, expires));
-    (left_s < CERTIFICATE_WARNING_S).then(|| Alarm::new(AlarmKind::CertificateExpires, text))
+    (left < CERTIFICATE_WARNING).then(|| Alarm::new(AlarmKind::CertificateExpires, text))
 }

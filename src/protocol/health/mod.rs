@@ -21,8 +21,8 @@ pub use self::fitness::Fitness;
 pub use self::frame::{AppConnection, AppNews, NodeFrame, PagedTarget, PagingNews};
 pub use self::judge::judge;
 pub use self::limits::{
-    CERTIFICATE_WARNING_S, COMMIT_P99_WARNING_US, CPU_WARNING, DELIVERY_P99_WARNING_US,
-    LAG_WARNING, RecentLoad, STORE_QUEUE_WARNING, certificate_alarm, exceeded_limits,
+    CERTIFICATE_WARNING, COMMIT_P99_WARNING_US, CPU_WARNING, DELIVERY_P99_WARNING_US, LAG_WARNING,
+    RecentLoad, STORE_QUEUE_WARNING, certificate_alarm, exceeded_limits,
 };
 pub use self::message::{ALARM_NONCE_PREFIX, ALARMS_APP_UID, is_alarm_message};
 pub use self::report::{

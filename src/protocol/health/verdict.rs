@@ -134,5 +134,5 @@ impl Health {
 
 /// Returns the time from `since` to `now` in words.
 pub(super) fn lasted(since: Ts, now: Ts) -> String {
-    duration(u64::try_from(now.0.saturating_sub(since.0) / 1_000_000).unwrap_or(0))
+    duration(now.since(since).as_secs())
 }

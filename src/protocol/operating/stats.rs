@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::health::NodeReport;
-use crate::ids::Ts;
+use crate::time::Ts;
 
 /// The answer to `stats`: the nodes of the cluster, and their statistics.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

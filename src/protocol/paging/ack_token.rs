@@ -6,7 +6,7 @@
 use std::fmt;
 
 use crate::fact::targets::TargetId;
-use crate::time_units::DAY_US;
+use crate::time::DAY;
 use crate::{MessageId, Ts, Uid};
 
 /// Maximum pages in a token, which is the most that one app can have open. Further ones page again.
@@ -87,7 +87,7 @@ impl AckToken {
 
     /// A token lasts for a day. One from a clock that was more than a day ahead never counts.
     pub fn has_expired(&self, now: Ts) -> bool {
-        now.0.abs_diff(self.sent_at.0) > DAY_US.unsigned_abs()
+        now.abs_diff(self.sent_at) > DAY
     }
 }
 
@@ -141,9 +141,11 @@ mod tests {
 
     #[test]
     fn a_token_lasts_for_a_day() {
-        let has_expired = |us| token(1).has_expired(Ts(NOON.0 + us));
+        let has_expired = |now| token(1).has_expired(now);
+        let first = NOON - DAY;
+        let last = NOON + DAY;
         assert_eq!(
-            [DAY_US, DAY_US + 1, -DAY_US, -DAY_US - 1].map(has_expired),
+            [last, last.just_after(), first, first.just_before()].map(has_expired),
             [false, true, false, true]
         );
     }

@@ -4,7 +4,7 @@
 use std::fmt;
 
 use crate::requests::{Urgency, UrgentMessage};
-use crate::time_units::HOUR_US;
+use crate::time::HOUR;
 use crate::{MessageId, Uid, message_link};
 
 /// A refusal lists this many pages, and counts the others.
@@ -118,7 +118,7 @@ pub fn choose_page<'a>(
 fn has_deleted_rival(page: &UrgentMessage, known: &[UrgentMessage]) -> bool {
     known
         .iter()
-        .any(|other| other.text.is_empty() && other.since.0 > page.since.0 - HOUR_US)
+        .any(|other| other.text.is_empty() && other.since > page.since - HOUR)
 }
 
 /// Returns the page to which the command applies, and that has all the words, or that they name by its id or link. The

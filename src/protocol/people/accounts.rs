@@ -6,9 +6,10 @@ use serde::{Deserialize, Serialize, Serializer};
 
 use crate::error::{ErrorCode, Refusal};
 use crate::fact::Rank;
-use crate::ids::{Ts, Uid};
+use crate::ids::Uid;
 use crate::names::{RoomName, UserName};
 pub use crate::ticket_code::{TICKET_CHARS, TicketCode};
+use crate::time::Ts;
 
 /// The token of a session. `Debug` hides the token, so that no log contains it.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -426,6 +426,8 @@ fn unpack(labels: &str, packed: Seq) -> Option<Firing> {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use super::*;
     use crate::RoomName;
 
@@ -527,8 +529,11 @@ mod tests {
                     .ends_of(&firing().labels, start)
                     .contains(&dummy.to_string())
             };
-            assert!(is_found(until) && is_found(Ts(until.0 - 1000)));
-            assert_eq!(is_found(Ts(until.0 + 1000)), until == Firing::START_MAX);
+            assert!(is_found(until) && is_found(until - Duration::from_millis(1)));
+            assert_eq!(
+                is_found(until + Duration::from_millis(1)),
+                until == Firing::START_MAX
+            );
         }
     }
 }

@@ -467,6 +467,7 @@ fn time(number: Seq) -> Ts {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::time::DAY;
 
     const NOON: Ts = Ts(1_800_000_000_000_000);
 
@@ -493,7 +494,7 @@ mod tests {
             (merged(&register, &rows), rows.clone())
         };
         for days in [400, 2] {
-            let due = Some(Ts(NOON.0 + days * 86_400_000_000));
+            let due = Some(NOON + days * DAY);
             let (marks, mut rows) = save(due);
             assert_eq!(marks.remind_at, due);
             rows.push(register.reminded_row(&marks));
@@ -505,7 +506,7 @@ mod tests {
     #[test]
     fn threads_are_followed_since_the_earliest_time_that_any_node_has_stored() {
         let register = Register::following_since();
-        let rows = [NOON, Ts(NOON.0 - 5), Ts(NOON.0 + 5)].map(|since| register.since_row(since));
-        assert_eq!(merged(&register, &rows).0, Some(Ts(NOON.0 - 5)));
+        let rows = [NOON, NOON.shifted(-5), NOON.shifted(5)].map(|since| register.since_row(since));
+        assert_eq!(merged(&register, &rows).0, Some(NOON.shifted(-5)));
     }
 }

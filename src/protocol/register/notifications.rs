@@ -6,6 +6,7 @@ use super::{Register, Value, constant, dummy_user};
 use crate::fact::targets::TargetId;
 use crate::notify::NotifyLevel;
 use crate::soft::SoftRow;
+use crate::time::MINUTE;
 use crate::{FIRST_ROOM, Origin, RoomKey, RoomName, Seq, Ts, Uid, VersionVector};
 
 const PREFERENCES_PREFIX: &str = "notifyof";
@@ -96,7 +97,7 @@ impl Stamped {
     }
 
     pub fn end_of_pause(self) -> Ts {
-        Ts(self.changed_at().0 + i64::from(self.0 as u16) * 60_000_000)
+        self.changed_at() + u32::from(self.0 as u16) * MINUTE
     }
 }
 
@@ -213,16 +214,19 @@ pub(super) fn first_room() -> RoomKey {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use super::*;
+    use crate::time::HOUR;
 
     const NOON: Ts = Ts(1_763_800_000_000_000);
 
     #[test]
     fn the_later_change_wins_even_if_the_clock_has_gone_back() {
         let long = Stamped::default().changed(NOON, 600);
-        assert_eq!(long.end_of_pause(), Ts(NOON.0 + 36_000_000_000));
-        assert!(Stamped::default().changed(Ts(NOON.0 + 1000), 0) > long);
-        assert!(long.changed(Ts(NOON.0 - 5_000_000), 0) > long);
+        assert_eq!(long.end_of_pause(), NOON + 10 * HOUR);
+        assert!(Stamped::default().changed(NOON + Duration::from_millis(1), 0) > long);
+        assert!(long.changed(NOON - Duration::from_secs(5), 0) > long);
     }
 
     #[test]

@@ -19,9 +19,9 @@ use crate::notify::{NotifyLevel, TargetKind, TargetText};
 use crate::password::Password;
 use crate::{MessageId, Nonce, Refusal, RoomName, RoomRef, Text, Ts, UserName, VersionVector};
 
-/// The latest time that a client can send, in microseconds: the greatest integer that every JSON parser represents
+/// The latest time that a client can send: the greatest integer that every JSON parser represents
 /// exactly. Later times become this value, because a client may send any large number to mean "no limit".
-const TS_MAX_US: i64 = (1 << 53) - 1;
+const TS_MAX: Ts = Ts((1 << 53) - 1);
 
 /// Few requests have more fields, so the list of them is allocated once.
 const USUAL_FIELDS: usize = 8;
@@ -184,7 +184,7 @@ fn time(name: &str, microseconds: i64) -> Result<Ts, Refusal> {
             "is not a time in microseconds since 1970",
         ));
     }
-    Ok(Ts(microseconds.min(TS_MAX_US)))
+    Ok(Ts(microseconds).min(TS_MAX))
 }
 
 fn required<'a, T: Deserialize<'a>>(name: &str, value: Option<&'a RawValue>) -> Result<T, Refusal> {

@@ -7,7 +7,7 @@ use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
 
-use crate::ids::Ts;
+use crate::time::Ts;
 
 /// The filters that take a time. The flag is `true` for `before:`.
 const FILTERS: [(&str, bool); 2] = [("before:", true), ("after:", false)];

@@ -6,7 +6,7 @@ use jiff::tz::TimeZone;
 use jiff::{Span, SpanRelativeTo};
 
 use super::dates::{next_word, parse_day, parse_time_of_day, today};
-use crate::ids::Ts;
+use crate::time::{MINUTE, Ts};
 
 const WEEKDAYS: &str = "monday tuesday wednesday thursday friday saturday sunday";
 
@@ -38,8 +38,8 @@ pub fn parse_minutes(typed: &str) -> Option<u32> {
 pub fn parse_pause(typed: &str, zone: &TimeZone, now: Ts) -> Option<u32> {
     let typed = typed.to_lowercase();
     if let Some(end) = typed.strip_prefix("until ") {
-        return u32::try_from((parse_future_time(end, zone, now)?.0 - now.0 - 1) / 60_000_000 + 1)
-            .ok();
+        let pause = parse_future_time(end, zone, now)?.since(now);
+        return u32::try_from(pause.as_micros().div_ceil(MINUTE.as_micros())).ok();
     }
     parse_minutes(typed.trim_start_matches("for ")).or((typed == "off").then_some(0))
 }
