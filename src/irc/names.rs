@@ -1,5 +1,8 @@
 //! How people, rooms, message ids and times are written in IRC.
 
+use std::time::Duration;
+
+use chat_protocol::time::{DAY, micros};
 use chat_protocol::{ErrorCode, MessageId, Refusal, RoomName, RoomRef, Ts, Uid};
 use jiff::Timestamp;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
@@ -74,12 +77,12 @@ pub fn millisecond_start(ts: Ts) -> Ts {
 
 /// Returns the last microsecond of the millisecond.
 pub fn millisecond_end(ts: Ts) -> Ts {
-    Ts(millisecond_start(ts).0.saturating_add(999))
+    millisecond_start(ts) + Duration::from_micros(999)
 }
 
 /// Returns a time for people, in UTC, with the date unless that is the date of `now`.
 pub fn clock_time(ts: Ts, now: Ts) -> String {
-    let day = |ts: Ts| ts.0.div_euclid(86_400_000_000);
+    let day = |ts: Ts| ts.0.div_euclid(micros(DAY));
     let format = if day(ts) == day(now) {
         "%H:%M"
     } else {

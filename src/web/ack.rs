@@ -86,7 +86,7 @@ impl std::fmt::Debug for WrongTokenLimit {
 #[cfg(test)]
 mod tests {
     use chat_protocol::Uid;
-    use chat_protocol::time_units::DAY_US;
+    use chat_protocol::time::DAY;
 
     use super::*;
 
@@ -102,7 +102,7 @@ mod tests {
         }
         let refusal = limit.admit("wrong", Ts(0), now).unwrap_err();
         assert_eq!(refusal.code, ErrorCode::RateLimited);
-        assert!(limit.admit(&token, Ts(DAY_US + 1), now).is_err(), "expired");
+        assert!(limit.admit(&token, Ts(1) + DAY, now).is_err(), "expired");
         assert_eq!(limit.admit(&token, Ts(0), now), Ok(()));
         assert_eq!(limit.admit("wrong", Ts(0), now + PERIOD), Ok(()));
     }

@@ -37,7 +37,7 @@ pub const SILENCE_MS: u64 = 3_000;
 pub const PROBE_TIMEOUT_MS: u64 = 3_000;
 
 /// If the wall clock advances this many milliseconds more than the monotonic clock, the computer has been asleep.
-pub const WAKE_STEP_MS: i64 = 2_000;
+pub const WAKE_STEP_MS: u128 = 2_000;
 
 /// Time limit in milliseconds for the response to a ping after the computer has slept. It is shorter than usual,
 /// because the connection is most likely dead.
@@ -63,8 +63,8 @@ impl Machine {
     /// connection still works.
     pub(super) fn update_clock(&mut self, now: Moment) {
         let before = std::mem::replace(&mut self.now, now);
-        let wall_ms = (now.wall.0 - before.wall.0) / 1000;
-        let passed_ms = i64::try_from(now.ms - before.ms.min(now.ms)).unwrap_or(i64::MAX);
+        let wall_ms = now.wall.since(before.wall).as_millis();
+        let passed_ms = u128::from(now.ms.saturating_sub(before.ms));
         if self.is_online() && wall_ms.saturating_sub(passed_ms) >= WAKE_STEP_MS {
             self.probe(WAKE_PROBE_TIMEOUT_MS);
         }

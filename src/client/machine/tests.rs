@@ -1,5 +1,8 @@
 //! Tests the client's state machine: each test passes inputs and checks the effects.
 
+use std::time::Duration;
+
+use chat_protocol::time::HOUR;
 use chat_protocol::{Response, ServerFrame, Ts, UserName};
 use serde_json::{Value, json};
 
@@ -124,7 +127,7 @@ impl ClientHarness {
 
     fn advance_time(&mut self, ms: u64) {
         self.now.ms += ms;
-        self.now.wall.0 += i64::try_from(ms).unwrap() * 1000;
+        self.now.wall += Duration::from_millis(ms);
         self.apply(Input::Tick);
     }
 
@@ -412,7 +415,7 @@ fn after_a_reconnect_edits_reactions_and_deletions_are_resent_in_order() {
 #[test]
 fn a_laptop_that_wakes_up_asks_at_once_whether_the_link_lives() {
     let mut harness = ClientHarness::in_lobby();
-    harness.now.wall.0 += 3_600_000_000;
+    harness.now.wall += HOUR;
     harness.advance_time(100);
     assert!(harness.has_written("ping"));
     harness.advance_time(WAKE_PROBE_TIMEOUT_MS);

@@ -1,19 +1,21 @@
 //! Converts the local times of a log to timestamps.
 
+use std::time::Duration;
+
 use chat_protocol::Ts;
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::{Offset, TimeZone};
 
-/// The distance between lines with the same time, in microseconds. irssi records only minutes, and lines that a later
-/// import adds to a minute must sort behind those that it has already.
-const LINE_STEP_US: i64 = 1000;
+/// The distance between lines with the same time. irssi records only minutes, and lines that a later import adds to a
+/// minute must sort behind those that it has already.
+const LINE_STEP: Duration = Duration::from_millis(1);
 
 pub(super) struct LogClock {
     zone: TimeZone,
     previous: Option<Timestamp>,
     /// How many lines before the previous one had the same time.
-    repeats: i64,
+    repeats: u32,
 }
 
 impl LogClock {
@@ -43,7 +45,7 @@ impl LogClock {
         } else {
             0
         };
-        Some(Ts(moment.as_microsecond() + self.repeats * LINE_STEP_US))
+        Some(Ts(moment.as_microsecond()) + self.repeats * LINE_STEP)
     }
 }
 

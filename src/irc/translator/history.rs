@@ -1,6 +1,8 @@
 //! `CHATHISTORY`, and `history` of `*chat` for clients without it. IRC's times have milliseconds, so a page of
 //! `CHATHISTORY` never ends within one: the next page would skip the rest.
 
+use std::time::Duration;
+
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::requests::RoomCounts;
 use chat_protocol::server::{Message, RoomInfo};
@@ -330,9 +332,8 @@ impl Reference {
     fn parse(param: &str) -> Option<Reference> {
         match param.strip_prefix("msgid=") {
             Some(msgid) => parse_id(msgid).map(Reference::Message),
-            None => {
-                parse_timestamp(param).map(|ts| Reference::Time(ts.min(Ts(END_OF_TIME.0 - 1_000))))
-            }
+            None => parse_timestamp(param)
+                .map(|ts| Reference::Time(ts.min(END_OF_TIME - Duration::from_millis(1)))),
         }
     }
 }
@@ -353,7 +354,7 @@ impl Query {
             ("BEFORE", [Span(first, _)]) => vec![walk(*first, start, false, limit)],
             ("AFTER", [Span(_, last)]) => vec![walk(*last, END_OF_TIME, true, limit)],
             ("AROUND", [Span(first, _)]) => vec![
-                walk(Ts((first.0 - 1).max(0)), END_OF_TIME, true, limit),
+                walk(first.just_before().max(Ts(0)), END_OF_TIME, true, limit),
                 walk(*first, start, false, limit / 2),
             ],
             (_, [from, to]) if from.0 <= to.0 => vec![walk(from.1, to.0, true, limit)],

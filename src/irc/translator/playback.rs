@@ -1,8 +1,11 @@
 //! Joins the rooms that the user belongs to, and gives the client the messages that are unread.
 
+use std::time::Duration;
+
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::requests::{Membership, RoomCounts, RoomUnread};
 use chat_protocol::server::{Message, RoomInfo};
+use chat_protocol::time::days;
 use chat_protocol::{FIRST_ROOM, HistoryRange, RoomRef, Ts, VersionVector, request};
 
 use super::Translator;
@@ -20,8 +23,8 @@ const NEWEST_MESSAGES: usize = 20;
 /// Maximum read messages that are played because the user has written one of them on another device.
 const CONTEXT_MAX: usize = 10;
 
-/// For this many microseconds, such a message is played even if nothing is unread: a day. An answer may still come.
-const CONTEXT_US: i64 = 24 * 3600 * 1_000_000;
+/// For this long, such a message is played even if nothing is unread. An answer may still come.
+const CONTEXT: Duration = days(1);
 
 /// A room's unread count, from the list of rooms.
 #[derive(Clone, Copy)]
@@ -158,7 +161,7 @@ impl Translator {
     }
 
     fn is_recent(&self, ts: Ts) -> bool {
-        self.now.ts.0.saturating_sub(ts.0) < CONTEXT_US
+        self.now.ts.since(ts) < CONTEXT
     }
 
     fn play_conversation(&mut self, room: RoomRef, unread: Unread) {

@@ -56,7 +56,7 @@ impl Translator {
             let since = known.seen.clone();
             return self.store_marker(room, since, ts);
         }
-        let range = HistoryRange::Before(Ts(end.0 + 1));
+        let range = HistoryRange::Before(end.just_after());
         self.ask_history(
             room.clone(),
             range,

@@ -1,6 +1,7 @@
 //! The methods `conversations.history`, `conversations.replies` and `reactions.get`.
 
 use std::collections::{BTreeMap, HashMap};
+use std::time::Duration;
 
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::requests::ThreadSummary;
@@ -169,13 +170,13 @@ fn page(messages: impl Iterator<Item = Value>, next: Option<Ts>) -> Value {
 
 impl Range {
     fn of(arguments: &Arguments) -> Result<Range, ApiError> {
-        let margin = i64::from(arguments.flag("inclusive") == Some(true));
+        let margin = Duration::from_micros(u64::from(arguments.flag("inclusive") == Some(true)));
         Ok(Range {
-            oldest: Ts(arguments.ts("oldest")?.map_or(0, |ts| ts.0 - margin)),
+            oldest: arguments.ts("oldest")?.map_or(Ts(0), |ts| ts - margin),
             latest: arguments
                 .ts("latest")?
                 .filter(|ts| ts.0 > 0)
-                .map(|ts| Ts(ts.0 + margin)),
+                .map(|ts| ts + margin),
         })
     }
 }
