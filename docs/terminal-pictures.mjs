@@ -1,5 +1,5 @@
 // Makes the README's pictures of the terminal client from the real programs, as SVG: node docs/terminal-pictures.mjs
-// (after `cargo build --bins`, or with CHAT_E2E_PROFILE=release after a release build; needs tmux, and the packages of ./test).
+// (after `cargo build --bins`, or with CHAT_PROGRAMS=target/release after a release build; needs tmux, and the packages of ./test).
 
 import { writeFileSync } from "node:fs";
 import { connect } from "node:net";

@@ -1,1 +1,1 @@
-"""Compares the chat with other chat servers. bench/compare-chats has the usage."""
+"""Compares the chat with other chat servers. usage.txt has the usage."""

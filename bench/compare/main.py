@@ -22,8 +22,8 @@ ISOLATED = "PEERS_ISOLATED"
 MIN_MESSAGES = ROOMS * PAGE_MESSAGES
 
 
-def main(usage: str) -> int:
-    options = _parse_options(usage)
+def main() -> int:
+    options = _parse_options()
     servers = _chosen_servers(options)
     if ISOLATED not in os.environ:
         options.work.mkdir(parents=True, exist_ok=True)
@@ -41,23 +41,19 @@ def main(usage: str) -> int:
     return 0 if len(columns) == len(servers) else 1
 
 
-def _parse_options(usage: str) -> argparse.Namespace:
+def _parse_options() -> argparse.Namespace:
     def folder(text: str) -> Path:
         return Path(text).resolve()
 
-    target = REPOSITORY / (os.environ.get("CARGO_TARGET_DIR") or "target")
-    parser = argparse.ArgumentParser(usage="%(prog)s [OPTION...] [SERVER...]", add_help=False)
-    parser.add_argument("-h", "--help", action="store_true")
-    parser.add_argument("--programs", type=folder, default=target / "release")
+    parser = argparse.ArgumentParser(
+        prog="bench/run compare", usage="%(prog)s [OPTION...] [SERVER...]", add_help=False
+    )
     parser.add_argument("--previous", type=folder)
     parser.add_argument("--work", type=folder, default=REPOSITORY / "target/peers")
     parser.add_argument("--messages", type=int, default=500)
     parser.add_argument("--install-only", action="store_true")
     parser.add_argument("servers", nargs="*")
     options = parser.parse_args()
-    if options.help:
-        print(usage, end="")
-        parser.exit()
     if options.messages < MIN_MESSAGES or options.messages % PEOPLE:
         parser.error(f"--messages must be a multiple of {PEOPLE}, from {MIN_MESSAGES} on")
     return options
@@ -65,7 +61,7 @@ def _parse_options(usage: str) -> argparse.Namespace:
 
 def _chosen_servers(options: argparse.Namespace) -> dict[str, Server]:
     known = {
-        "chat": Chat(options.programs),
+        "chat": Chat(Path(os.environ["CHAT_PROGRAMS"])),
         "synapse": Synapse(options.work),
         "ejabberd": Ejabberd(options.work),
         "prosody": Prosody(options.work),
@@ -75,7 +71,7 @@ def _chosen_servers(options: argparse.Namespace) -> dict[str, Server]:
         chosen["chat, previous"] = Chat(options.previous)
     for name in options.servers or known:
         if name not in known:
-            sys.exit(f"compare-chats: unknown server {name}; choose from {', '.join(known)}")
+            sys.exit(f"unknown server {name}; choose from {', '.join(known)}")
         chosen[name] = known[name]
     return chosen
 
@@ -86,7 +82,7 @@ def _restart_in_namespace() -> NoReturn:
     if os.geteuid() != 0:
         unshare.append("--map-root-user")
     with_loopback = ["sh", "-c", 'ip link set lo up && exec "$@"', "sh"]
-    os.execvp("unshare", [*unshare, *with_loopback, sys.executable, *sys.argv])
+    os.execvp("unshare", [*unshare, *with_loopback, *sys.orig_argv])
 
 
 def _run(name: str, server: Server, work: Path, messages: int) -> Figures | None:
@@ -117,3 +113,7 @@ def _cell(value: str | float) -> str:
     if isinstance(value, str):
         return value
     return f"{value:,.0f}" if value >= 100 else f"{value:.3g}"
+
+
+if __name__ == "__main__":
+    sys.exit(main())

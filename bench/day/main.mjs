@@ -1,10 +1,10 @@
 // @ts-check
-// Reads the options of `bench/run-day`, measures each part, and prints its table.
+// Reads the options of `bench/run day`, measures each part, and prints its table.
 
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 
-import { target } from "../../tests/e2e/support/programs.mjs";
+import { programs, target } from "../../tests/e2e/support/programs.mjs";
 import { histories } from "./history.mjs";
 import { arrivals } from "./parts/arrivals.mjs";
 import { bots } from "./parts/bots.mjs";
@@ -46,7 +46,6 @@ const OWN_TEAMS = {
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: {
-    programs: { type: "string", default: join(target, "release") },
     previous: { type: "string" },
     people: { type: "string", default: "30,300" },
   },
@@ -59,7 +58,7 @@ if (!teams.every((people) => Number.isInteger(people) && people >= 6))
 
 const versions = [
   ...(options.previous ? [{ name: "previous", programs: resolve(options.previous), is_previous: true }] : []),
-  { name: "current", programs: resolve(String(options.programs)), is_previous: false },
+  { name: "current", programs, is_previous: false },
 ];
 const prepared = new Map();
 

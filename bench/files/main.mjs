@@ -1,4 +1,4 @@
-// Runs the parts, and prints each row as soon as it is measured. `bench/run-files` runs it.
+// Runs the parts, and prints each row as soon as it is measured. `bench/run files` runs it.
 
 import { stop_all } from "./servers.mjs";
 import { start } from "./start.mjs";
@@ -39,7 +39,7 @@ const ended_early = new Promise((_, reject) => {
 try {
   await Promise.race([measure(process.argv.length > 2 ? process.argv.slice(2) : PARTS), ended_early]);
 } catch (error) {
-  console.error(`bench/run-files: ${error.message}`);
+  console.error(`bench/run files: ${error.message}`);
   process.exitCode = 1;
 }
 await stop_all();

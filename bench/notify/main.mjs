@@ -1,4 +1,4 @@
-// Runs two nodes with the same members. On one, each member has a Web Push target and keywords. `bench/run-notify` runs it.
+// Runs two nodes with the same members. On one, each member has a Web Push target and keywords. `bench/run notify` runs it.
 
 import { createECDH, randomBytes } from "node:crypto";
 import { once } from "node:events";

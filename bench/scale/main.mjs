@@ -1,10 +1,10 @@
 // @ts-check
-// Reads the options of `bench/run-scale`, measures two teams, and prints their table and that of the model.
+// Reads the options of `bench/run scale`, measures two teams, and prints their table and that of the model.
 
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { parseArgs } from "node:util";
 
-import { target } from "../../tests/e2e/support/programs.mjs";
+import { programs, target } from "../../tests/e2e/support/programs.mjs";
 import { histories } from "../day/history.mjs";
 import { format, MB, MIB, table } from "../day/table.mjs";
 import { mostly_absent } from "../day/team.mjs";
@@ -47,7 +47,6 @@ const MODELLED_CHATS = [{ people: 100_000, nodes: 32 }];
 
 const { values: options } = parseArgs({
   options: {
-    programs: { type: "string", default: join(target, "release") },
     people: { type: "string", default: "10000" },
   },
 });
@@ -55,7 +54,7 @@ const people = Number(options.people);
 if (!Number.isInteger(people / 10) || people < 60)
   throw new Error("--people is a multiple of 10, and 60 at least");
 
-const version = { name: "current", programs: resolve(String(options.programs)), is_previous: false };
+const version = { name: "current", programs, is_previous: false };
 const results = [];
 for (const size of [mostly_absent(people / 10), mostly_absent(people)]) {
   console.error(`${size.people} people`);

@@ -1,4 +1,4 @@
-// Opens sessions of 120 × 40 in a room with 200 messages, and reads the kernel's counters. `bench/run-ssh` runs it.
+// Opens sessions of 120 × 40 in a room with 200 messages, and reads the kernel's counters. `bench/run ssh` runs it.
 
 import { readFileSync, readdirSync } from "node:fs";
 
@@ -63,7 +63,7 @@ const interrupted = new Promise((_, reject) => {
 try {
   await Promise.race([measure(chat, tmux), interrupted]);
 } catch (error) {
-  console.error(`bench/run-ssh: ${error.message}`);
+  console.error(`bench/run ssh: ${error.message}`);
   process.exitCode = 1;
 }
 tmux.close();

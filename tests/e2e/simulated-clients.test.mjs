@@ -1,4 +1,4 @@
-// Tests that the clients of `bench/run-day` ask what the real page and the real terminal client ask.
+// Tests that the clients of `bench/run day` ask what the real page and the real terminal client ask.
 //
 // A real and a simulated client go through the same story, each on its own copy of one chat. If a step fails after a change
 // of a real client, change `bench/day/clients/` too.

@@ -9,9 +9,9 @@ npm --prefix web run --silent check
 need shellcheck
 step "./test: lints"
 # The parts share their variables, which shellcheck cannot follow.
-shellcheck --shell=bash --exclude=SC2034,SC2154 test .ci/run tests/parts/*.sh tests/parts/lib/*.sh tests/monitors/*.sh tests/readme.sh
+shellcheck --shell=bash --exclude=SC2034,SC2154 test .ci/run tests/parts/*.sh tests/parts/lib/*.sh tests/monitors/*.sh tests/readme.sh bench/run
 
-typed_files=(bench/compare-chats bench/compare)
+typed_files=(bench/compare)
 # The types of this client come from a library that only `./test mcp` installs.
 files=("${typed_files[@]}" tests/releases/maker tests/e2e/ready-made/mcp_client.py)
 python_packages python ruff==0.17.8 mypy==2.5.0

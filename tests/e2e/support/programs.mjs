@@ -29,8 +29,11 @@ function remove_folder(folder, passes = 20) {
   }
 }
 
-/** Returns the path of a built program; `CHAT_E2E_PROFILE=release` selects the optimised build. */
-export const program = (name) => join(target, process.env.CHAT_E2E_PROFILE ?? "debug", name);
+/** The folder of the programs. `CHAT_PROGRAMS` selects another build than cargo's default one. */
+export const programs = resolve_path(root, process.env.CHAT_PROGRAMS ?? join(target, "debug"));
+
+/** Returns the path of a built program. */
+export const program = (name) => join(programs, name);
 
 /** Returns the path of the first of these programs that is installed. */
 export const on_path = (...names) =>

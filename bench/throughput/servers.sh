@@ -1,4 +1,4 @@
-# Functions that start and stop servers; sourced by bench/run.
+# Functions that start and stop servers; sourced by main.sh.
 #
 # PIDS, ADDRESSES and PEERS map a server's name to its process id, its address for clients and its address for other
 # nodes. The functions kill only processes in PIDS. The caller must set $work, $bench, $generator and $programs.
@@ -10,7 +10,7 @@ START_SECONDS=15
 STOP_SECONDS=20
 
 fail() {
-  echo "bench/run: $*" >&2
+  echo "bench/run throughput: $*" >&2
   exit 1
 }
 
@@ -91,7 +91,7 @@ start_redis() {
 start_inspircd() {
   local port
   port=$(free_port)
-  sed "s/PORT/$port/" "$bench/lib/inspircd.conf" >"$work/inspircd.conf"
+  sed "s/PORT/$port/" "$bench/throughput/inspircd.conf" >"$work/inspircd.conf"
   start_other inspircd "$port" inspircd --nofork --nolog --runasroot --config "$work/inspircd.conf"
 }
 

@@ -1,4 +1,4 @@
-# Prints the tables of bench/run. The input is an array of the results of chatload, each with a `key`. `$repetitions` is
+# Prints the tables of main.sh. The input is an array of the results of chatload, each with a `key`. `$repetitions` is
 # the number of repetitions, which the last line shows. A run counts as disturbed if other programs used more than
 # `$disturbed` processor cores.
 

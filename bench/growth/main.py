@@ -1,12 +1,4 @@
-#!/usr/bin/env python3
-"""Measures how the cost of accounts grows with the team, and prints a table.
-
-usage: bench/run-growth BIN_DIR [PEOPLE [BOOTS]]
-
-BIN_DIR is the folder of `chat`. The chats have PEOPLE (1000) and a tenth as many people, with ten facts each; a third
-one begins with BOOTS (300) boots. Takes about two minutes. Needs Linux. Uses free ports on loopback only, and a
-temporary folder for data (TMPDIR, which must be on a disk).
-"""
+"""Measures how the cost of accounts grows with the team, and prints a table."""
 
 import json
 import os
@@ -309,12 +301,10 @@ def run(machine: Machine, people: int, boots: int) -> None:
 
 def main() -> None:
     arguments = sys.argv[1:]
-    if not 1 <= len(arguments) <= 3 or not all(word.isdigit() for word in arguments[1:]):
-        sys.exit(__doc__)
-    program = Path(arguments[0]).resolve() / "chat"
-    people, boots = [*map(int, arguments[1:]), *(1000, 300)[len(arguments) - 1 :]]
-    if not program.is_file():
-        sys.exit(f"{program} does not exist: run `cargo build --release`, and name target/release")
+    if len(arguments) > 2 or not all(word.isdigit() for word in arguments):
+        sys.exit("usage: bench/run growth [PEOPLE [BOOTS]]")
+    program = Path(os.environ["CHAT_PROGRAMS"], "chat")
+    people, boots = [*map(int, arguments), *(1000, 300)[len(arguments) :]]
     if people < 100:
         sys.exit("PEOPLE must be at least 100, so that the small chat has enough people for a room")
     with tempfile.TemporaryDirectory(prefix="chat-growth-") as folder:
