@@ -3,7 +3,7 @@
 # PIDS, ADDRESSES and PEERS map a server's name to its process id, its address for clients and its address for other
 # nodes. The functions kill only processes in PIDS. The caller must set $work, $bench, $generator and $programs.
 # shellcheck shell=bash disable=SC2154,SC2034
-declare -A PIDS ADDRESSES PEERS
+declare -A PIDS=() ADDRESSES=() PEERS=()
 
 # Time limits for the start and the stop of a server, in seconds.
 START_SECONDS=15
