@@ -102,7 +102,7 @@ fn the_terminal_client_starts_no_program_that_its_confinement_does_not_know() {
         let text = text.split("#[cfg(test)]\nmod tests {").next().unwrap();
         let imports = text.contains("process::Command") || text.contains("std::process::{");
         if imports
-            && ["tui", "client", "cli/ssh_session"]
+            && ["tui", "client", "cli/programs/ssh_session"]
                 .iter()
                 .any(|part| is_in_part(&file, part))
         {

@@ -1,19 +1,30 @@
-//! The command lines of all programs, and the sources of their settings and files.
+//! The command lines of all programs. Each program's `main` only calls [`run`].
 //!
-//! [`args`] defines the options. Each program's `main` only calls [`run`].
+//! The code is arranged by command. `chat NAME` is `commands/NAME.rs`, or the folder `commands/NAME/` if it is large, with
+//! its options, its work and its output. The programs that keep running are in [`programs`] instead: `up`, `node`, `web`
+//! and `tui`. The other folders have what commands and programs share:
+//!
+//! | folder | job |
+//! |---|---|
+//! | [`command_line`] | short forms, help and hints, for the whole tree of commands |
+//! | [`settings`] | merges options, environment variables and the configuration file |
+//! | [`connection`] | chooses a node, connects with an account or as its operator, and makes requests |
+//! | [`saved_chats`] | the chats that the user has signed in to: addresses, keys and tokens |
+//! | [`local_nodes`] | the nodes on this machine, and their data folders |
+//! | [`reading`] | lists messages for `chat unread`, `thread`, `search` and `mcp` |
+//! | [`output`] | tables, messages and progress, as text or JSON |
+//! | [`process`] | the log, signals, prompts and the exit code |
 
-pub(crate) mod admin;
-pub mod args;
+mod command_line;
 mod commands;
-pub(crate) mod discovery;
-mod doctor;
-mod man_and_completions;
-mod mcp;
-pub(crate) mod process;
-pub(crate) mod programs;
-pub(crate) mod scripts;
-pub(crate) mod settings;
-mod ssh_session;
+mod connection;
+mod local_nodes;
+mod output;
+mod process;
+mod programs;
+mod reading;
+mod saved_chats;
+mod settings;
 
 use std::ffi::{OsStr, OsString};
 use std::future::Future;
@@ -22,16 +33,19 @@ use std::pin::Pin;
 use std::process::ExitCode;
 
 use chat_client::bridge_stream;
-use chat_common::output;
 use clap::CommandFactory;
 
-use self::args::{Common, Passed};
-use self::commands::{Chat, spellings};
-use self::process::exit_error::{self, ExitError, failure};
+use self::command_line::spellings;
+use self::commands::{Chat, Passed};
+use self::process::exit_error::{ExitError, failure};
 use self::process::{logging, open_files};
-use self::programs::{node, tui, web};
+use self::programs::node::options::NodeArgs;
+use self::programs::tui::options::Tui;
+use self::programs::web::options::{Web, encrypted_network};
+use self::programs::{node, ssh_session, tui, web};
 use self::settings::bundle::SettingsSource;
 use self::settings::config_layers::{ConfigLayers, with_default_command};
+use self::settings::shared_options::Common;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Program {
@@ -82,9 +96,9 @@ impl Program {
     fn options(self) -> clap::Command {
         match self {
             Program::Chat => Chat::command(),
-            Program::Node => args::NodeArgs::command(),
-            Program::Web => args::Web::command(),
-            Program::Tui => args::Tui::command(),
+            Program::Node => NodeArgs::command(),
+            Program::Web => Web::command(),
+            Program::Tui => Tui::command(),
         }
     }
 }
@@ -92,7 +106,7 @@ impl Program {
 /// Returns a program's clap definition, in which each option names its environment variable.
 fn clap_definition(program: Program) -> clap::Command {
     match program {
-        Program::Chat => commands::help::definition(),
+        Program::Chat => command_line::help::definition(),
         _ => program.layers().with_variables(program.options()),
     }
 }
@@ -110,44 +124,44 @@ pub fn run(program: Program) -> ExitCode {
         Ok(()) => ExitCode::SUCCESS,
         Err(stop) => {
             if starts_node {
-                discovery::stopped_node::record_failure(&stop);
+                local_nodes::stopped_node::record_failure(&stop);
             }
             stop.report(program.name())
         }
     };
-    output::flush();
+    chat_common::output::flush();
     code
 }
 
 fn run_program(program: Program, arguments: Vec<OsString>) -> Result<(), ExitError> {
     let layers = program.layers();
     if is_server(program, &arguments) {
-        output::never_block();
+        chat_common::output::never_block();
     }
     match program {
         Program::Chat => commands::run(spellings::parse(arguments)?),
         Program::Node => {
             let mut source = SettingsSource::default();
-            let node: args::NodeArgs = layers.read_noting(&arguments, &mut source)?;
+            let node: NodeArgs = layers.read_noting(&arguments, &mut source)?;
             let ready = node.ready.open_notifier()?;
             run_async(&node.common, "info", node::run(&node, &source, ready))
         }
         Program::Web => {
-            let web: args::Web = layers.read(&arguments)?;
+            let web: Web = layers.read(&arguments)?;
             let ready = web.ready.open_notifier()?;
             run_async(&web.common, "info", web::run(&web, ready))
         }
         Program::Tui => {
             let mut arguments = arguments;
             let message = tui::take_message_link(&mut arguments)?;
-            let mut tui: args::Tui = layers.read(&arguments)?;
+            let mut tui: Tui = layers.read(&arguments)?;
             if tui.check_config {
                 return report_valid_config();
             }
             if tui.chats {
-                return discovery::chats::names::print();
+                return saved_chats::names::print();
             }
-            discovery::chats::names::check_spelling(&tui.at)?;
+            saved_chats::names::check_spelling(&tui.at)?;
             // `--node` and positional addresses exclude each other, so only one of the lists has values.
             tui.person.node.append(&mut tui.at);
             trust_authority(&tui.person.ca);
@@ -178,7 +192,7 @@ fn trust_encrypted_networks() -> Result<(), ExitError> {
     let networks = list
         .split([',', ' '])
         .filter(|network| !network.is_empty())
-        .map(args::encrypted_network);
+        .map(encrypted_network);
     let invalid = |why| process::exit_error::usage_error(format!("$CHAT_ENCRYPTED_NETWORK: {why}"));
     bridge_stream::trust_networks(networks.collect::<Result<_, _>>().map_err(invalid)?);
     Ok(())

@@ -6,10 +6,10 @@
 //!   it, [`child`] runs it, and [`output`] sends what it prints.
 //! - [`socket`] carries the child's frames and downloads. [`key_folders`] and [`temporary_folder`] have its files.
 //!
-//! A session needs a process (`src/cli/ssh_session/`) because the terminal client owns standard input, signals and the
-//! panic hook. A crash also ends only one session. Three things confine the child: `src/client/ssh_bridge.rs` sends
-//! every connection to the bridge's Unix socket, `src/tui/runtime/confinement.rs` rejects files, clipboard and
-//! programs, and `src/cli/ssh_session/sandbox.rs` has Landlock enforce that.
+//! A session needs a process (`src/cli/programs/ssh_session/`) because the terminal client owns standard input, signals
+//! and the panic hook. A crash also ends only one session. Three things confine the child: `src/client/ssh_bridge.rs`
+//! sends every connection to the bridge's Unix socket, `src/tui/runtime/confinement.rs` rejects files, clipboard and
+//! programs, and `src/cli/programs/ssh_session/sandbox.rs` has Landlock enforce that.
 
 mod authentication;
 mod child;

@@ -7,10 +7,12 @@ use chat_protocol::admin::{Action, AppKind, Cell, ChangeReport, Credential, List
 use chat_protocol::control::{ForwardInfo, answer, request};
 use clap::{Args, Subcommand};
 
-use super::{Context, ExitError, Filter, output};
-use crate::cli::args::read_secret;
-use crate::cli::exit_error::{failure, usage_error};
-use crate::cli::process::asking::refused;
+use super::Filter;
+use crate::cli::connection::asking::refused;
+use crate::cli::connection::context::Context;
+use crate::cli::output;
+use crate::cli::process::exit_error::{ExitError, failure, usage_error};
+use crate::cli::programs::web::options::signon::read_secret;
 use crate::cli::settings::value_parsers::room_name;
 
 const EXAMPLES: &str = "Examples:

@@ -3,8 +3,11 @@
 use chat_protocol::admin::ListName;
 use clap::Args;
 
-use super::{Context, ExitError, Filter, output};
-use crate::cli::admin::catch_up::warn_if_incomplete;
+use super::Filter;
+use crate::cli::connection::catch_up::warn_if_incomplete;
+use crate::cli::connection::context::Context;
+use crate::cli::output;
+use crate::cli::process::exit_error::ExitError;
 
 const EXAMPLES: &str = "Examples:
   chat audit-log --person bob

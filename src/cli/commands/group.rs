@@ -3,7 +3,9 @@
 use chat_protocol::admin::{Action, ListName};
 use clap::{Args, Subcommand};
 
-use super::{Context, ExitError, Filter};
+use super::Filter;
+use crate::cli::connection::context::Context;
+use crate::cli::process::exit_error::ExitError;
 
 const EXAMPLES: &str = "Examples:
   chat group list

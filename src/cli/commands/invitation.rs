@@ -4,8 +4,10 @@ use chat_protocol::admin::{Action, ChangeReport, Credential, ListName};
 use chat_protocol::control::{answer, request};
 use clap::{Args, Subcommand};
 
-use super::{Context, ExitError, Filter, output};
-use crate::cli::admin::printing::local_time;
+use super::Filter;
+use crate::cli::connection::context::Context;
+use crate::cli::output::{self, local_time};
+use crate::cli::process::exit_error::ExitError;
 
 const EXAMPLES: &str = "Examples:
   chat invitation list

@@ -13,17 +13,18 @@ use chat_protocol::server::Session;
 use chat_protocol::{ServerFrame, UserName, request};
 use clap::Args;
 
-use super::{Context, ExitError, output, prompt};
-use crate::cli::args::Person;
-use crate::cli::discovery::chats::{folders, names, trust};
-use crate::cli::discovery::identity::SavedIdentity;
-use crate::cli::discovery::identity::decode_payload;
-use crate::cli::discovery::{known_nodes, local_nodes, node_choice, sign_out};
-use crate::cli::exit_error::{failure, usage_error};
-use crate::cli::process::asking::{Ask, refused};
+use crate::cli::connection::asking::{Ask, refused};
+use crate::cli::connection::context::Context;
+use crate::cli::connection::node_choice;
+use crate::cli::connection::script_client::{ScriptClient, SignIn};
+use crate::cli::process::exit_error::{ExitError, failure, usage_error};
+use crate::cli::process::prompt;
 use crate::cli::process::stop_signal::stop_signal;
-use crate::cli::scripts::script_client::{ScriptClient, SignIn};
+use crate::cli::saved_chats::identity::{SavedIdentity, decode_payload};
+use crate::cli::saved_chats::{folders, known_nodes, names, sign_out, trust};
+use crate::cli::settings::shared_options::Person;
 use crate::cli::settings::value_parsers::node_or_bridge_address;
+use crate::cli::{local_nodes, output};
 
 const EXAMPLES: &str = "Examples:
   chat login https://chat.example.org

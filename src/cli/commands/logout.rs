@@ -8,15 +8,16 @@ use chat_client::token_verdict::TokenVerdict;
 use chat_protocol::{Uid, request};
 use tokio::time::timeout;
 
-use super::{Context, ExitError, output};
-use crate::cli::args::Person;
-use crate::cli::discovery::chats::names;
-use crate::cli::discovery::identity::{SavedIdentity, decode_payload};
-use crate::cli::discovery::{node_choice, sign_out};
-use crate::cli::exit_error::{failure, print_notice, usage_error};
-use crate::cli::process::asking::{Ask, refused};
+use crate::cli::connection::asking::{Ask, refused};
+use crate::cli::connection::context::Context;
+use crate::cli::connection::node_choice;
+use crate::cli::connection::script_client::{ScriptClient, SignIn};
+use crate::cli::output;
+use crate::cli::process::exit_error::{ExitError, failure, print_notice, usage_error};
 use crate::cli::process::stop_signal::stop_signal;
-use crate::cli::scripts::script_client::{ScriptClient, SignIn};
+use crate::cli::saved_chats::identity::{SavedIdentity, decode_payload};
+use crate::cli::saved_chats::{names, sign_out};
+use crate::cli::settings::shared_options::Person;
 
 /// A server that hangs must not keep the user signed in.
 const SERVER_TIMEOUT: Duration = Duration::from_secs(10);

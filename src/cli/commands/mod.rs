@@ -1,6 +1,6 @@
-//! The tree of all commands of `chat`.
+//! The tree of all commands of `chat`. Each file or folder here is one command.
 //!
-//! Most have the form `chat NOUN VERB`. Each noun has a file with its verbs, their help and their handler. Most verbs only
+//! Most have the form `chat NOUN VERB`. A noun's module has its verbs, their help and their handler. Most verbs only
 //! name a list or an action of `chat_protocol::admin`; the node supplies the columns, the question and the result. The nouns
 //! follow these rules:
 //!
@@ -13,53 +13,57 @@
 //! 6. Settings and variables configure the connection, never the arguments of an action. Only the formats of
 //!    `chat import` take their options from them too.
 //!
-//! [`spellings`] turns the short forms of a command line into those of the tree, and [`help`] shows them.
+//! [`command_line`](super::command_line) turns short forms into those of the tree, and presents the tree in the help.
 
 mod app;
 mod ask;
 mod audit_log;
-mod context;
+pub(super) mod backup;
+mod completions;
+mod doctor;
+pub(super) mod export;
+mod get;
 mod group;
-pub(super) mod help;
-pub(super) mod hints;
 mod import;
 mod invitation;
 mod login;
 mod logout;
 mod machine;
-#[cfg(test)]
-mod manual;
+mod man;
 mod mcp;
-mod output;
 mod page;
-mod prompt;
-mod reading;
-#[cfg(test)]
-mod reference;
+mod restore;
 mod room;
 mod search;
+pub(super) mod send;
 mod signon;
-pub(super) mod spellings;
+mod status;
+pub(super) mod tail;
 mod team;
 mod thread;
 mod unread;
 mod user;
 mod whoami;
 
-use std::path::PathBuf;
+use std::ffi::OsString;
 
 use clap::{Args, Parser, Subcommand};
 
-use self::context::Context;
-use super::admin::backup;
-use super::args::{
-    Backup, Completions, DoctorArgs, Export, GetArgs, Man, Passed, Restore, Send, Status, Tail, Up,
-};
-use super::process::exit_error::ExitError;
-use super::programs::up;
-use super::scripts::files::get;
-use super::scripts::{export, send, status, tail};
-use super::{Program, doctor, man_and_completions, run_async, run_forwarded, trust_authority};
+use self::backup::Backup;
+use self::completions::Completions;
+use self::doctor::DoctorArgs;
+use self::export::Export;
+use self::get::GetArgs;
+use self::man::Man;
+use self::restore::Restore;
+use self::send::Send;
+use self::status::Status;
+use self::tail::Tail;
+use crate::cli::connection::context::{Context, Options};
+use crate::cli::process::exit_error::ExitError;
+use crate::cli::programs::up;
+use crate::cli::programs::up::options::Up;
+use crate::cli::{Program, run_async, run_forwarded, trust_authority};
 
 const AFTER_HELP: &str = "A noun such as `chat user` lists, and `chat user --help` shows its verbs.
 Exit codes: 0 done, 1 failed, 2 wrong usage.";
@@ -135,41 +139,6 @@ pub(super) struct Noun<A: Args> {
     options: Options,
 }
 
-// The options of all nouns.
-#[derive(Debug, Args)]
-#[command(next_help_heading = "Common options")]
-pub(super) struct Options {
-    /// Act with your account in this chat (see `chat login`)
-    #[arg(long, global = true, value_name = "NAME", conflicts_with = "data")]
-    chat: Option<String>,
-    /// Act with your account at this address
-    #[arg(
-        long = "node",
-        global = true,
-        value_name = "ADDRESS",
-        conflicts_with = "data"
-    )]
-    server: Vec<String>,
-    /// Act as the operator of the node with this data folder [default: the node that started last here]
-    #[arg(long, global = true, value_name = "DIR")]
-    data: Option<PathBuf>,
-    /// Print JSON
-    #[arg(long, global = true)]
-    json: bool,
-    /// Do not ask before a change
-    #[arg(long, short, global = true)]
-    yes: bool,
-    /// Trust this certificate authority for https, not the system's
-    #[arg(long, global = true, value_name = "FILE")]
-    ca: Option<PathBuf>,
-    /// Configuration file
-    #[arg(long, global = true, value_name = "FILE", hide = true)]
-    config: Option<PathBuf>,
-    /// error, warn, info or debug
-    #[arg(long, global = true, value_name = "LEVEL", hide = true)]
-    log: Option<String>,
-}
-
 #[derive(Debug, Default, Args)]
 struct Filter {
     /// List only the rows that contain all these words
@@ -187,6 +156,13 @@ impl Filter {
         );
         self.words.join(" ")
     }
+}
+
+/// The arguments that `chat` passes on to another program, so that users need to know only the command `chat`.
+#[derive(Debug, Args)]
+pub struct Passed {
+    #[arg(hide = true, trailing_var_arg = true, allow_hyphen_values = true)]
+    pub arguments: Vec<OsString>,
 }
 
 pub(super) fn run(command: ChatCommand) -> Result<(), ExitError> {
@@ -243,15 +219,15 @@ pub(super) fn run(command: ChatCommand) -> Result<(), ExitError> {
         ChatCommand::Machine(noun) => noun.run(machine::run),
         ChatCommand::Backup(args) => run_async(&args.common, "warn", backup::save(&args)),
         ChatCommand::Restore(args) => {
-            run_async(&args.common, "warn", async { backup::restore::run(&args) })
+            run_async(&args.common, "warn", async { restore::run(&args) })
         }
         ChatCommand::Import(noun) => noun.run(import::run),
         ChatCommand::Export(export) => {
             trust_authority(&export.person.ca);
             run_async(&export.common, "warn", export::run(&export))
         }
-        ChatCommand::Completions(asked) => man_and_completions::print_completions(&asked),
-        ChatCommand::Man(asked) => man_and_completions::write_man_pages(&asked.folder),
+        ChatCommand::Completions(asked) => completions::print_completions(&asked),
+        ChatCommand::Man(asked) => man::write_man_pages(&asked.folder),
     }
 }
 

@@ -7,10 +7,11 @@ use chat_protocol::text::clean;
 use chat_protocol::{Uid, answer, request};
 use clap::{Args, Subcommand};
 
-use super::{Context, ExitError, output};
-use crate::cli::exit_error::{failure, usage_error};
-use crate::cli::process::asking::{Ask, refused};
-use crate::cli::scripts::script_client::ScriptClient;
+use crate::cli::connection::asking::{Ask, refused};
+use crate::cli::connection::context::Context;
+use crate::cli::connection::script_client::ScriptClient;
+use crate::cli::output;
+use crate::cli::process::exit_error::{ExitError, failure, usage_error};
 
 const EXAMPLES: &str = "Examples:
   chat page list

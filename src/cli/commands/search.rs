@@ -6,12 +6,14 @@ use chat_protocol::admin::Cell;
 use chat_protocol::{RoomRef, UserName};
 use clap::Args;
 
-use super::{Context, ExitError, output, reading};
-use crate::cli::args::Person;
-use crate::cli::discovery::chats::names;
-use crate::cli::exit_error::usage_error;
-use crate::cli::scripts::reading::{NOT_INDEXED, Reader, Search};
-use crate::cli::scripts::script_client::{ScriptClient, SignIn};
+use crate::cli::connection::context::Context;
+use crate::cli::connection::script_client::{ScriptClient, SignIn};
+use crate::cli::output;
+use crate::cli::process::exit_error::{ExitError, usage_error};
+use crate::cli::reading::options::print_listing;
+use crate::cli::reading::{NOT_INDEXED, Reader, Search};
+use crate::cli::saved_chats::names;
+use crate::cli::settings::shared_options::Person;
 use crate::cli::settings::value_parsers::room;
 
 const EXAMPLES: &str = "Examples:
@@ -86,7 +88,7 @@ pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitE
         bytes_max: usize::MAX,
     };
     if asked.ids && !context.options.json {
-        return reading::print(reader.search(&search).await?, false, "-n COUNT");
+        return print_listing(reader.search(&search).await?, false, "-n COUNT");
     }
     let found = reader.find(&search).await?;
     if !asked.without.is_empty() && found.notes.is_none() {

@@ -4,7 +4,9 @@ use chat_protocol::admin::Cell;
 use chat_protocol::control::{SignOnState, answer, request};
 use clap::{Args, Subcommand};
 
-use super::{Context, ExitError, output};
+use crate::cli::connection::context::Context;
+use crate::cli::output;
+use crate::cli::process::exit_error::ExitError;
 
 const EXAMPLES: &str = "Examples:
   chat signon list

@@ -4,9 +4,9 @@ use chat_protocol::admin::{Action, ListName};
 use chat_protocol::control::{EndedAccess, request};
 use clap::{Args, Subcommand};
 
-use super::output;
-use super::{Context, ExitError};
-use crate::cli::exit_error::usage_error;
+use crate::cli::connection::context::Context;
+use crate::cli::output;
+use crate::cli::process::exit_error::{ExitError, usage_error};
 
 const EXAMPLES: &str = "Examples:
   chat team show

@@ -3,9 +3,10 @@
 use chat_protocol::MessageId;
 use clap::Args;
 
-use super::reading::{self, AppToken, Length};
-use super::{Context, ExitError};
-use crate::cli::scripts::requests::parse_message;
+use crate::cli::connection::context::Context;
+use crate::cli::connection::requests::parse_message;
+use crate::cli::process::exit_error::ExitError;
+use crate::cli::reading::options::{AppToken, Length, print_listing};
 
 const EXAMPLES: &str = "Examples:
   chat thread 'https://chat.example.org/#message=k7q2m4zt5a3c.5b1c'
@@ -31,5 +32,5 @@ pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitE
         .reader(&mut script)
         .thread(&asked.message, None)
         .await?;
-    reading::print(listing, context.options.json, "--all")
+    print_listing(listing, context.options.json, "--all")
 }

@@ -4,10 +4,10 @@ use chat_protocol::{RoomRef, counted};
 use clap::Args;
 use serde_json::json;
 
-use super::reading::{self, AppToken, Length};
-use super::{Context, ExitError};
-use crate::cli::exit_error::{print_output, usage_error};
-use crate::cli::scripts::script_client::SignIn;
+use crate::cli::connection::context::Context;
+use crate::cli::connection::script_client::SignIn;
+use crate::cli::process::exit_error::{ExitError, print_output, usage_error};
+use crate::cli::reading::options::{AppToken, Length, print_listing};
 use crate::cli::settings::value_parsers::room;
 
 const EXAMPLES: &str = "Examples:
@@ -39,7 +39,7 @@ pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitE
     let mut script = usual.connect("chat unread", context).await?;
     let mut reader = asked.length.reader(&mut script);
     if !asked.count {
-        return reading::print(
+        return print_listing(
             reader.unread(asked.room.as_ref(), None).await?,
             context.options.json,
             "--all",

@@ -4,7 +4,9 @@ use chat_protocol::admin::{Action, ListName};
 use chat_protocol::fact::Rank;
 use clap::{Args, Subcommand};
 
-use super::{Context, ExitError, Filter};
+use super::Filter;
+use crate::cli::connection::context::Context;
+use crate::cli::process::exit_error::ExitError;
 
 const EXAMPLES: &str = "Examples:
   chat user list --2fa off

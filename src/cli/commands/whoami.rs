@@ -5,11 +5,13 @@ use std::path::Path;
 use chat_protocol::UserName;
 use chat_protocol::admin::Cell;
 
-use super::{Context, ExitError, output};
-use crate::cli::discovery::chats::names;
-use crate::cli::discovery::identity::SavedIdentity;
-use crate::cli::discovery::target::{self, CommandKind, Named, Target};
-use crate::cli::discovery::{local_nodes, node_choice};
+use crate::cli::connection::context::Context;
+use crate::cli::connection::node_choice;
+use crate::cli::connection::target::{self, CommandKind, Named, Target};
+use crate::cli::process::exit_error::ExitError;
+use crate::cli::saved_chats::identity::SavedIdentity;
+use crate::cli::saved_chats::names;
+use crate::cli::{local_nodes, output};
 
 pub(super) async fn run(context: &Context) -> Result<(), ExitError> {
     let named = context.named();

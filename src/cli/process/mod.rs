@@ -1,15 +1,13 @@
 //! A program's process: its log, its signals, its notices and its exit code.
 
-pub(crate) mod asking;
-pub mod exit_error;
+pub(super) mod exit_error;
 pub(super) mod how_to_run;
 pub(super) mod logging;
 pub(super) mod open_files;
 pub(super) mod port_check;
-pub(crate) mod private_output;
-pub(crate) mod qr_code;
+pub(super) mod prompt;
 pub(super) mod ready_notice;
-pub(super) mod service_notice;
+mod service_notice;
 pub(super) mod stop_signal;
 
 /// Returns a number that tells this run of the program from all others, also on other machines.

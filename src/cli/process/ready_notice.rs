@@ -13,7 +13,7 @@ use serde::Serialize;
 
 use super::exit_error::{ExitError, failure, usage_error};
 use super::service_notice;
-use crate::cli::args::Ready;
+use crate::cli::settings::shared_options::Ready;
 
 /// The addresses at which a program serves.
 #[derive(Debug, Default, Serialize)]

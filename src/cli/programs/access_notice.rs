@@ -13,10 +13,9 @@ use chat_protocol::requests::OPEN_WARNING;
 use chat_protocol::text::clean;
 use tokio::time::{sleep, timeout};
 
-use crate::cli::admin::printing::local_time;
-use crate::cli::args::TeamArgs;
+use super::node::options::team::TeamArgs;
+use crate::cli::output::{local_time, qr_code};
 use crate::cli::process::how_to_run::chat_command;
-use crate::cli::process::qr_code;
 
 /// How long a node waits for a bridge to tell it the public address, before it prints the owner's link without one.
 const PUBLIC_URL_WAIT: Duration = Duration::from_secs(3);

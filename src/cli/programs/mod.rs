@@ -1,16 +1,10 @@
-//! Starts the programs that keep running: nodes, the web bridge, the terminal client, or `chat up`.
+//! The programs that keep running, each with its options: `chat up`, `chat-node`, `chat-web`, `chat-tui` (which is also
+//! `chat monitor`), and the process of an SSH session.
 
-pub(super) mod access_notice;
-mod bridge_setup;
-mod earlier_chat;
-mod entrances;
-pub(super) mod monitor_output;
+mod access_notice;
 pub(super) mod node;
-mod start_text;
-pub(super) mod tls;
-mod trial;
+pub(super) mod ssh_session;
 pub(super) mod tui;
-pub(super) mod tui_state;
 pub(super) mod up;
 pub(super) mod web;
 

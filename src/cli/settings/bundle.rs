@@ -417,7 +417,7 @@ mod tests {
     #[test]
     fn every_file_that_a_setting_of_a_server_names_travels_with_the_settings() {
         let stays = ["config", "data", "secret-file", "backup-dir"];
-        let chat = crate::cli::commands::help::definition();
+        let chat = crate::cli::command_line::help::definition();
         for name in ["up", "node", "web"] {
             let options = chat.find_subcommand(name).unwrap().get_arguments();
             for key in options

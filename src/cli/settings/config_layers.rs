@@ -10,8 +10,6 @@ use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
-use super::ignored_settings::Server;
-use crate::cli::args::{Export, Send};
 use clap::builder::ValueParser;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::parser::ValueSource;
@@ -19,12 +17,15 @@ use clap::{Arg, ArgMatches, Command, Parser};
 
 use super::address::QUOTES;
 use super::bundle::{Override, SettingsSource};
-use super::option_groups::with_grouped_options;
-use super::option_values::escape_invisible;
+use super::ignored_settings::Server;
+use super::option_values::{self, escape_invisible};
 use super::secret::SECRET_VARIABLE;
-use super::usage_hints::CommandLine;
-use super::{config_file, dirs, option_values};
-use crate::cli::commands::help::with_grouped_commands;
+use super::{config_file, dirs};
+use crate::cli::command_line::help::with_grouped_commands;
+use crate::cli::command_line::option_groups::with_grouped_options;
+use crate::cli::command_line::usage_hints::CommandLine;
+use crate::cli::commands::export::Export;
+use crate::cli::commands::send::Send;
 use crate::cli::process::exit_error::{ExitError, print_notice, usage_error};
 use crate::cli::{Program, clap_definition};
 
@@ -596,7 +597,7 @@ fn has_settings(command: &Command) -> bool {
 
 /// Returns the commands whose options the program's table in the configuration file can set: this one, or some of those
 /// below it.
-pub(super) fn configurable_commands(command: &Command) -> Vec<&Command> {
+pub(crate) fn configurable_commands(command: &Command) -> Vec<&Command> {
     if has_settings(command) {
         return vec![command];
     }

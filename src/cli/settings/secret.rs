@@ -1,10 +1,8 @@
 //! Finds the cluster's secret: either one that the user provides, or a generated one that all programs of an OS user
 //! share.
 
-use std::io;
-use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
-use std::os::unix::fs::PermissionsExt;
+use std::io::{self, Write};
+use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::Path;
 
 use chat_common::private_file;

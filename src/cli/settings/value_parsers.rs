@@ -4,7 +4,9 @@ use std::net::Ipv4Addr;
 
 use chat_protocol::accounts::UserRef;
 use chat_protocol::dates::parse_time;
+use chat_protocol::files::FileLink;
 use chat_protocol::{RoomName, RoomRef, Ts, is_name_char};
+use encoding_rs::Encoding;
 use tracing_subscriber::EnvFilter;
 
 use super::address::QUOTES;
@@ -131,6 +133,26 @@ pub(crate) fn date(text: &str) -> Result<Ts, String> {
     let now = Ts(jiff::Timestamp::now().as_microsecond());
     let parsed = parse_time(text.trim(), &jiff::tz::TimeZone::system(), now);
     parsed.ok_or_else(|| "not a day, such as 2026-11-01".to_owned())
+}
+
+pub(crate) fn file_link(text: &str) -> Result<FileLink, &'static str> {
+    let mut links = FileLink::all_in(text);
+    match (links.next(), links.next()) {
+        (Some(link), None) => Ok(link),
+        (Some(_), Some(_)) => Err("that has several links: give one at a time"),
+        (None, _) => {
+            Err("that is not a link to a file; such a link ends with files/MESSAGE/FILE/NAME")
+        }
+    }
+}
+
+/// Returns the encoding for a WHATWG label, such as `windows-1252`.
+pub(crate) fn parse_encoding(name: &str) -> Result<&'static Encoding, String> {
+    Encoding::for_label(name.as_bytes()).ok_or_else(|| {
+        "no encoding has that name; there are utf-8, utf-16le, windows-1252, iso-8859-15, shift_jis, gb18030, and \
+         others that web pages use"
+            .to_owned()
+    })
 }
 
 #[cfg(test)]

@@ -1,7 +1,8 @@
 use super::*;
 use crate::cli::Program;
-use crate::cli::args::{NodeArgs, Tui};
 use crate::cli::commands::{Chat, ChatCommand};
+use crate::cli::programs::node::options::NodeArgs;
+use crate::cli::programs::tui::options::Tui;
 
 fn words(line: &str) -> Vec<OsString> {
     line.split_whitespace().map(OsString::from).collect()

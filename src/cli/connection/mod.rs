@@ -1,0 +1,17 @@
+//! Chooses a node, connects to it, and makes requests.
+//!
+//! [`target`] decides whether a command acts with an account or as the operator. With an account, it uses a
+//! [`script_client`] at one of the nodes of [`node_choice`]. As the operator, it uses a [`control_client`] on this machine.
+//! [`context`] does all this for the commands of the form `chat NOUN VERB`.
+
+pub(super) mod address_prompt;
+pub(super) mod asking;
+pub(super) mod catch_up;
+pub(super) mod context;
+pub(super) mod control_client;
+pub(super) mod file_servers;
+pub(super) mod import_host;
+pub(super) mod node_choice;
+pub(super) mod requests;
+pub(super) mod script_client;
+pub(super) mod target;
