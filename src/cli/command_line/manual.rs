@@ -8,14 +8,14 @@ use clap::error::ErrorKind;
 use super::spellings;
 use crate::cli::{Program, clap_definition};
 
-struct Page {
+struct Document {
     path: PathBuf,
     prose: Vec<String>,
     shell_lines: Vec<String>,
 }
 
-impl Page {
-    fn read(path: PathBuf) -> Page {
+impl Document {
+    fn read(path: PathBuf) -> Document {
         let text = fs::read_to_string(&path).unwrap().replace("\\\n", " ");
         let mut prose = Vec::new();
         let mut shell_lines = Vec::new();
@@ -32,14 +32,14 @@ impl Page {
                 (None, Some(_)) => shell_lines.extend(line.strip_prefix("$ ").map(str::to_owned)),
             }
         }
-        Page {
+        Document {
             path,
             prose,
             shell_lines,
         }
     }
 
-    fn all() -> Vec<Page> {
+    fn all() -> Vec<Document> {
         let root = Path::new(env!("CARGO_MANIFEST_DIR"));
         let entries = ["", "docs", "docs/reference"]
             .into_iter()
@@ -47,7 +47,7 @@ impl Page {
         let paths = entries.map(|it| it.unwrap().path());
         paths
             .filter(|it| it.extension().is_some_and(|end| end == "md"))
-            .map(Page::read)
+            .map(Document::read)
             .collect()
     }
 
@@ -121,17 +121,18 @@ fn parse(program: Program, words: &[String], is_in_sentence: bool) -> Result<(),
 fn every_link_leads_to_a_file_and_a_heading() {
     let mut count = 0;
     let mut broken = Vec::new();
-    for page in Page::all() {
-        for link in page.links() {
+    for document in Document::all() {
+        for link in document.links() {
             let (file, anchor) = link.split_once('#').unwrap_or((link, ""));
             let target = if file.is_empty() {
-                page.path.clone()
+                document.path.clone()
             } else {
-                page.path.with_file_name(file)
+                document.path.with_file_name(file)
             };
             count += 1;
-            if !target.exists() || !(anchor.is_empty() || Page::read(target).has_anchor(anchor)) {
-                broken.push(format!("{}: {link}", page.path.display()));
+            if !target.exists() || !(anchor.is_empty() || Document::read(target).has_anchor(anchor))
+            {
+                broken.push(format!("{}: {link}", document.path.display()));
             }
         }
     }
@@ -148,19 +149,19 @@ fn every_command_parses() {
     let mut rejected = Vec::new();
     // These have earlier commands, a diagram of crates, and examples that `reference` checks.
     let others = ["CHANGELOG.md", "ARCHITECTURE.md", "COMMANDS.md"];
-    for page in Page::all()
+    for document in Document::all()
         .iter()
         .filter(|it| !others.iter().any(|name| it.path.ends_with(name)))
     {
-        let in_blocks = page.shell_lines.iter().map(|it| (it.as_str(), false));
+        let in_blocks = document.shell_lines.iter().map(|it| (it.as_str(), false));
         // The protocol's signed texts begin with `chat` too.
-        let in_sentences = page.pieces(true).filter(|it| !it.contains(" proof v1"));
+        let in_sentences = document.pieces(true).filter(|it| !it.contains(" proof v1"));
         for (line, is_in_sentence) in in_blocks.chain(in_sentences.map(|it| (it, true))) {
             for (program, words) in commands(line) {
                 count += 1;
                 let error = parse(program, &words, is_in_sentence).err();
                 rejected.extend(
-                    error.map(|it| format!("{}: {line}: {}", page.path.display(), it.kind())),
+                    error.map(|it| format!("{}: {line}: {}", document.path.display(), it.kind())),
                 );
             }
         }

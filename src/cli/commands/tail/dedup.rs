@@ -158,21 +158,21 @@ mod tests {
 
     #[test]
     fn chat_tail_prints_missed_messages_in_order_and_each_once() {
-        let mut roll = TailDedup::default();
+        let mut dedup = TailDedup::default();
         let first = room(5, &[4, 5], true);
-        roll.start_at(first.since);
-        assert_eq!(seqs(&roll.unprinted(first.messages)), [4, 5]);
-        assert_eq!(seqs(&roll.take_live(live(6))), [6]);
-        assert_eq!(seqs(&roll.take_rejoin(room(8, &[6, 7, 8], true))), [7, 8]);
-        assert_eq!(seqs(&roll.take_live(live(10))), [0; 0]);
-        assert_eq!(seqs(&roll.take_page(page(10, &[9, 10], false))), [9, 10]);
-        assert_eq!(seqs(&roll.take_live(live(11))), [11]);
+        dedup.start_at(first.since);
+        assert_eq!(seqs(&dedup.unprinted(first.messages)), [4, 5]);
+        assert_eq!(seqs(&dedup.take_live(live(6))), [6]);
+        assert_eq!(seqs(&dedup.take_rejoin(room(8, &[6, 7, 8], true))), [7, 8]);
+        assert_eq!(seqs(&dedup.take_live(live(10))), [0; 0]);
+        assert_eq!(seqs(&dedup.take_page(page(10, &[9, 10], false))), [9, 10]);
+        assert_eq!(seqs(&dedup.take_live(live(11))), [11]);
     }
 
     #[test]
     fn a_message_stored_at_two_log_positions_is_printed_once() {
-        let mut roll = TailDedup::default();
-        roll.start_at(room(5, &[], false).since);
+        let mut dedup = TailDedup::default();
+        dedup.start_at(room(5, &[], false).since);
         let at_another_place = |seq: u64| {
             let mut again = live(seq);
             again.ts.0 -= 5;
@@ -180,23 +180,23 @@ mod tests {
             again.origin = chat_protocol::Origin::parse("n2-b").unwrap();
             again
         };
-        assert_eq!(seqs(&roll.take_live(live(6))), [6]);
-        assert_eq!(seqs(&roll.take_live(at_another_place(6))), [0; 0]);
+        assert_eq!(seqs(&dedup.take_live(live(6))), [6]);
+        assert_eq!(seqs(&dedup.take_live(at_another_place(6))), [0; 0]);
         let mut answer = room(7, &[7], false);
         answer.messages.push(at_another_place(6));
-        assert_eq!(seqs(&roll.take_rejoin(answer)), [7]);
+        assert_eq!(seqs(&dedup.take_rejoin(answer)), [7]);
         let mut last = page(8, &[], false);
         last.messages.extend([at_another_place(7), live(8)]);
-        assert_eq!(seqs(&roll.take_page(last)), [8]);
-        assert_eq!(seqs(&roll.take_live(at_another_place(8))), [0; 0]);
+        assert_eq!(seqs(&dedup.take_page(last)), [8]);
+        assert_eq!(seqs(&dedup.take_live(at_another_place(8))), [0; 0]);
     }
 
     #[test]
     fn an_old_message_that_was_changed_meanwhile_is_not_printed() {
-        let mut roll = TailDedup::default();
-        roll.start_at(room(5, &[], true).since);
+        let mut dedup = TailDedup::default();
+        dedup.start_at(room(5, &[], true).since);
         let mut answer = room(7, &[2, 6], false);
         answer.messages[0].edited = Some(chat_protocol::Ts(70));
-        assert_eq!(seqs(&roll.take_rejoin(answer)), [6]);
+        assert_eq!(seqs(&dedup.take_rejoin(answer)), [6]);
     }
 }

@@ -114,27 +114,27 @@ pub(crate) async fn print_room(
         .client
         .join(args.room.clone(), Some(limit))
         .map_err(failure)?;
-    let mut roll = TailDedup::default();
+    let mut dedup = TailDedup::default();
     let mut name = args.room.clone();
-    let (backlog, live) = load_backlog(&mut script, args.lines, &mut name, &mut roll).await?;
+    let (backlog, live) = load_backlog(&mut script, args.lines, &mut name, &mut dedup).await?;
     // The notice waits for the join, because not everybody may create a room.
     if let Some(notice) = new_room {
         print_notice(PROGRAM, &notice);
     }
     let mut output = TailPrinter::new(args.json, public_url);
-    let mut reader_gone = !output.print(&roll.unprinted(backlog))?;
+    let mut reader_gone = !output.print(&dedup.unprinted(backlog))?;
     if args.follow {
         ready.notify(&ServingInfo {
             program: PROGRAM,
             ..ServingInfo::default()
         })?;
         for message in live {
-            let messages = roll.take_live(message);
+            let messages = dedup.take_live(message);
             reader_gone |= !output.print(&messages)?;
         }
         let mut outage = Outage::default();
         while !reader_gone && !script.stop.is_cancelled() {
-            let messages = next_messages(&mut script, &mut name, &mut roll, &mut outage).await?;
+            let messages = next_messages(&mut script, &mut name, &mut dedup, &mut outage).await?;
             reader_gone = !output.print(&messages)?;
         }
     }
@@ -175,7 +175,7 @@ async fn load_backlog(
     script: &mut ScriptClient,
     lines: usize,
     name: &mut RoomRef,
-    roll: &mut TailDedup,
+    dedup: &mut TailDedup,
 ) -> Result<(Vec<Message>, Vec<Message>), ExitError> {
     let mut backlog: Option<Vec<Message>> = None;
     let mut live: Vec<Message> = Vec::new();
@@ -200,14 +200,14 @@ async fn load_backlog(
                 // This is always the room to print, because the script joins no other room.
                 (ServerFrame::Room(room), None) => {
                     *name = RoomRef::parse(&room.room).unwrap_or_else(|_| name.clone());
-                    roll.start_at(room.since);
+                    dedup.start_at(room.since);
                     more = room.more;
                     backlog = Some(room.messages);
                 }
                 // The client requests the `history` of a direct conversation instead of joining it, so there is no
                 // `room` answer.
                 (ServerFrame::History(page), None) if is_tailed_room(name, &page.room) => {
-                    roll.start_at(page.since.unwrap_or_default());
+                    dedup.start_at(page.since.unwrap_or_default());
                     more = page.more;
                     backlog = Some(page.messages);
                 }
@@ -250,7 +250,7 @@ async fn load_backlog(
 async fn next_messages(
     script: &mut ScriptClient,
     name: &mut RoomRef,
-    roll: &mut TailDedup,
+    dedup: &mut TailDedup,
     outage: &mut Outage,
 ) -> Result<Vec<Message>, ExitError> {
     let event = match script.next_event().await {
@@ -261,15 +261,15 @@ async fn next_messages(
     };
     Ok(match event {
         ClientEvent::Frame(response) => match response.frame {
-            ServerFrame::NewMessage(m) if is_tailed_room(name, &m.room) => roll.take_live(m),
-            ServerFrame::Room(room) if is_tailed_room(name, &room.room) => roll.take_rejoin(*room),
-            ServerFrame::History(page) if is_tailed_room(name, &page.room) => roll.take_page(page),
+            ServerFrame::NewMessage(m) if is_tailed_room(name, &m.room) => dedup.take_live(m),
+            ServerFrame::Room(room) if is_tailed_room(name, &room.room) => dedup.take_rejoin(*room),
+            ServerFrame::History(page) if is_tailed_room(name, &page.room) => dedup.take_page(page),
             ServerFrame::MessageUpdate(update) if is_tailed_room(name, &update.room) => {
-                roll.take_update(&update);
+                dedup.take_update(&update);
                 Vec::new()
             }
             ServerFrame::Gap(gap) if is_tailed_room(name, &gap.room) => {
-                roll.take_gap(&gap);
+                dedup.take_gap(&gap);
                 Vec::new()
             }
             ServerFrame::Expelled { room, now } if is_tailed_room(name, &room) => {
