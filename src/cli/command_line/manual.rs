@@ -41,7 +41,7 @@ impl Document {
 
     fn all() -> Vec<Document> {
         let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-        let entries = ["", "docs", "docs/reference"]
+        let entries = ["", "docs", "docs/dev", "docs/reference"]
             .into_iter()
             .flat_map(|it| fs::read_dir(root.join(it)).unwrap());
         let paths = entries.map(|it| it.unwrap().path());
