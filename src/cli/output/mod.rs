@@ -200,7 +200,8 @@ fn text(cell: &Cell, format_time: fn(Ts) -> String) -> String {
         .unwrap_or_else(|| "-".to_owned())
 }
 
-fn aligned(rows: &[Vec<String>]) -> String {
+/// Returns the rows as lines, with their cells in columns.
+pub(crate) fn aligned(rows: &[Vec<String>]) -> String {
     let width_of = |column: usize| {
         rows.iter()
             .filter_map(|row| row.get(column))

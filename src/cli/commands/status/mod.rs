@@ -18,6 +18,7 @@ use clap::Args;
 use futures_util::future::join_all;
 
 use crate::cli::connection::{address_prompt, node_choice};
+use crate::cli::output::aligned;
 use crate::cli::process::exit_error::{ExitError, failure, print_output};
 use crate::cli::settings::shared_options::Common;
 use crate::cli::settings::value_parsers::node_or_bridge_address;
@@ -279,15 +280,8 @@ fn format_table(stats: &Stats, progress: &Progress) -> String {
         .iter()
         .map(|(name, address)| [name.as_str(), address, "stopped"].map(|cell| clean(cell, false)));
     let heading = ["NODE", "ADDRESS", "STATE"].map(str::to_owned);
-    let rows: Vec<[String; 3]> = std::iter::once(heading)
-        .chain(rows)
-        .chain(stopped)
-        .collect();
-    let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max();
-    let first = width(0).unwrap_or(0);
-    let second = width(1).unwrap_or(0);
-    let line = |row: &[String; 3]| format!("{:first$}  {:second$}  {}\n", row[0], row[1], row[2]);
-    rows.iter().map(line).collect()
+    let rows = std::iter::once(heading).chain(rows).chain(stopped);
+    aligned(&Vec::from_iter(rows.map(Vec::from)))
 }
 
 /// Returns a warning for each name that several nodes share, because a request by name could reach any of them. The
