@@ -86,27 +86,13 @@ pub(crate) enum Connection {
 
 impl Context {
     pub(crate) fn new(options: Options) -> Result<Context, ExitError> {
-        let mut line = vec![OsString::from("chat")];
-        for (option, value) in [
-            ("--data", &options.data),
-            ("--ca", &options.ca),
-            ("--config", &options.config),
-        ] {
-            line.extend(value.iter().flat_map(|path| [option.into(), path.into()]));
-        }
-        line.extend(
-            options
-                .log
-                .iter()
-                .map(|filter| format!("--log={filter}").into()),
-        );
-        line.extend(
-            options
-                .server
-                .iter()
-                .map(|node| format!("--node={node}").into()),
-        );
-        let mut settings: Settings = Program::Chat.layers().read(&line)?;
+        let mut settings: Settings = Program::Chat.layers().complete(&[
+            ("data", values(&options.data)),
+            ("node", values(&options.server)),
+            ("ca", values(&options.ca)),
+            ("config", values(&options.config)),
+            ("log", values(&options.log)),
+        ])?;
         let chosen = options.chat.as_deref().map(names::find).transpose()?;
         let only_account = || names::only_account().filter(|_| settings.person.name.is_none());
         let login = names::logged_in().or_else(only_account);
@@ -292,6 +278,10 @@ impl Ask for Connection {
             Connection::Account(client) => client.exchange(request).await,
         }
     }
+}
+
+fn values(option: impl IntoIterator<Item = impl Into<OsString>>) -> Vec<OsString> {
+    option.into_iter().map(Into::into).collect()
 }
 
 fn with_advice(error: ExitError, advice: &str) -> ExitError {

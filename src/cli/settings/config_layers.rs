@@ -113,8 +113,60 @@ impl ConfigLayers {
         let matches = path.iter().fold(&typed, |outer, name| {
             outer.subcommand_matches(name).unwrap_or(outer)
         });
+        let given = self.merge(command, from_arguments(command, matches), source)?;
+        if part == Some("up") || matches!(self.program, Program::Node | Program::Web) {
+            self.name_ignored(command, &given, source.file.as_deref());
+        }
+        let whole = merged_arguments(arguments.first(), &path, &given);
+        P::try_parse_from(whole).map_err(|error| match self.value_error(&error, &given) {
+            Some(stop) => stop,
+            None => {
+                // Parses the user's command line again by itself, so that the error does not mention options from the
+                // environment or the configuration file.
+                let own = bare.clone().try_get_matches_from(arguments).err();
+                let own = own.filter(|own| own.kind() == error.kind());
+                usage(own.unwrap_or(error))
+            }
+        })
+    }
+
+    /// Reads the options of `P` for a command whose arguments clap has parsed already. `typed` has the values that the
+    /// user gave, by the options' long names. The environment variables and the configuration file add the rest.
+    ///
+    /// # Errors
+    /// When any of them cannot be read.
+    pub(crate) fn complete<P: Parser>(
+        &self,
+        typed: &[(&str, Vec<OsString>)],
+    ) -> Result<P, ExitError> {
+        let command = P::command();
+        let typed = command.get_arguments().filter_map(|arg| {
+            let (_, values) = typed
+                .iter()
+                .find(|(long, _)| arg.get_long() == Some(long))?;
+            (!values.is_empty()).then(|| LayerValue {
+                arg,
+                layer: Layer::Option,
+                values: values.clone(),
+            })
+        });
+        let given = self.merge(&command, typed.collect(), &mut SettingsSource::default())?;
+        let whole = merged_arguments(Some(&self.program.name().into()), &[], &given);
+        P::try_parse_from(whole).map_err(|error| {
+            self.value_error(&error, &given)
+                .unwrap_or_else(|| ExitError::Usage(Box::new(error)))
+        })
+    }
+
+    /// Returns the values that count: the typed ones, then those of the variables, then those of the file.
+    fn merge<'a>(
+        &self,
+        command: &'a Command,
+        typed: Vec<LayerValue<'a>>,
+        source: &mut SettingsSource,
+    ) -> Result<Vec<LayerValue<'a>>, ExitError> {
         let mut given = Vec::new();
-        self.add_layer(&mut given, command, from_arguments(command, matches))?;
+        self.add_layer(&mut given, command, typed)?;
         self.add_layer(&mut given, command, self.read_variables(command)?)?;
         let named = values_of(&given, "config").first().map(PathBuf::from);
         self.program.table().clone_into(&mut source.table);
@@ -141,20 +193,7 @@ impl ConfigLayers {
                 config_file::check_all(&path)?;
             }
         }
-        if part == Some("up") || matches!(self.program, Program::Node | Program::Web) {
-            self.name_ignored(command, &given, source.file.as_deref());
-        }
-        let whole = merged_arguments(arguments.first(), &path, &given);
-        P::try_parse_from(whole).map_err(|error| match self.value_error(&error, &given) {
-            Some(stop) => stop,
-            None => {
-                // Parses the user's command line again by itself, so that the error does not mention options from the
-                // environment or the configuration file.
-                let own = bare.clone().try_get_matches_from(arguments).err();
-                let own = own.filter(|own| own.kind() == error.kind());
-                usage(own.unwrap_or(error))
-            }
-        })
+        Ok(given)
     }
 
     fn name_ignored(&self, command: &Command, given: &[LayerValue<'_>], file: Option<&Path>) {

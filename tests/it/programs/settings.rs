@@ -69,6 +69,54 @@ fn environment_variables_never_conflict_with_command_line_options() {
 }
 
 #[test]
+fn a_noun_takes_its_connection_from_an_option_then_a_variable_then_the_file() {
+    let space = Workspace::new();
+    let config = space.path("config.toml");
+    std::fs::write(&config, "[chat]\ndata = '~/of-the-file'\n").unwrap();
+    // The error names the folder in which the command has looked for a node.
+    let assert_uses = |folder: &str, variable: &str, options: &[&str]| {
+        let noun = ["machine", "files", "--config", path_str(&config)];
+        let mut command = space.command("chat", &[&noun, options].concat());
+        run(command.env("CHAT_DATA", variable)).assert_error(1, &[folder]);
+    };
+    assert_uses(path_str(&space.path("of-the-file")), "", &[]);
+    assert_uses("of-the-variable", "~/of-the-variable", &[]);
+    assert_uses(
+        path_str(&space.path("typed")),
+        "~/of-the-variable",
+        &["--data", "~/typed"],
+    );
+    assert_uses("-with-a-dash", "", &["--data=-with-a-dash"]);
+}
+
+#[test]
+fn a_noun_names_the_source_of_an_invalid_setting() {
+    let space = Workspace::new();
+    let config = space.path("config.toml");
+    let run_noun = |content: &str, variable: &str, options: &[&str]| {
+        std::fs::write(&config, content).unwrap();
+        let mut command = space.command("chat", &[&["machine", "files"], options].concat());
+        run(command
+            .env("CHAT_CONFIG", &config)
+            .env("CHAT_NODE", variable))
+    };
+    run_noun("[chat]\nnode = '127.0.0.1:70001'\n", "", &[]).assert_error(
+        2,
+        &["config.toml:2: \"node\" in [chat] is '127.0.0.1:70001'"],
+    );
+    run_noun("", "127.0.0.1:70002", &[])
+        .assert_error(2, &["invalid value '127.0.0.1:70002' for 'CHAT_NODE'"]);
+    run_noun("", "127.0.0.1:70002", &["--node", "127.0.0.1:70003"]).assert_error(
+        2,
+        &["invalid value '127.0.0.1:70003' for '--node <ADDR:PORT>'"],
+    );
+    run_noun("", "", &["--log", "loud"])
+        .assert_error(2, &["invalid value 'loud' for '--log <LEVEL>'"]);
+    run_noun("", "", &["--ca", "$UNSET/ca.pem"])
+        .assert_error(2, &["--ca $UNSET/ca.pem: the variable UNSET is not set"]);
+}
+
+#[test]
 fn a_secret_in_a_variable_overrides_the_configured_secret_file() {
     let space = Workspace::new();
     let config = space.path("config.toml");
