@@ -65,7 +65,7 @@ impl Reader {
         held: &VersionVector,
     ) -> Result<Vec<MessageId>, StoreError> {
         let page = self
-            .after(rooms, Ts(ts.0 - 1), 1, held)?
+            .after(rooms, ts.just_before(), 1, held)?
             .messages
             .into_iter();
         let mut ids = Vec::from_iter(

@@ -108,7 +108,7 @@ impl Reader {
     ) -> Result<Ts, StoreError> {
         let (times, seen_from) = self.times_of_mentions(room, time, words)?;
         for ts in times {
-            self.scan_forward(room, ts..Ts(ts.0 + 1), |message| {
+            self.scan_forward(room, ts..ts.just_after(), |message| {
                 visit(message).map(ControlFlow::Continue)
             })?;
         }

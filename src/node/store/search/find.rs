@@ -101,7 +101,7 @@ fn read_matches(
         .map_or(i64::MAX, |before| first_id_at(before.0));
     let from = query
         .after
-        .map_or(0, |after| first_id_at(after.0.saturating_add(1)));
+        .map_or(0, |after| first_id_at(after.just_after().0));
     // A message's `rowid` rises with its time, so SQLite returns the newest messages first without sorting, and
     // the search ends once the page is full.
     let mut select = index.prepare_cached(

@@ -2,7 +2,7 @@
 
 use chat_protocol::limits::{QUERY_CHARS_MAX, QUERY_PREFIX_CHARS_MIN, QUERY_TERMS_MAX};
 use chat_protocol::names::RoomRef;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use chat_protocol::{NameKey, Refusal, Ts, Uid, UserName};
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
@@ -255,8 +255,8 @@ impl Query {
                 else {
                     return wrong("on:", "needs a date such as 2026-11-01");
                 };
-                let end = Ts(begin.0 + DAY_US);
-                self.after = self.after.max(Some(Ts(begin.0 - 1)));
+                let end = begin + DAY;
+                self.after = self.after.max(Some(begin.just_before()));
                 self.before = Some(self.before.map_or(end, |known| known.min(end)));
             }
             Filter::Before | Filter::After => {
@@ -401,8 +401,9 @@ fn parse_time(text: &str, before: bool) -> Option<Ts> {
             at.to_zoned(TimeZone::UTC).ok()?.timestamp()
         }
     };
+    let at = Ts(at.as_microsecond());
     // `after:` includes the given time (for a day, its midnight), so the exclusive limit is one microsecond earlier.
-    Some(Ts(at.as_microsecond() - i64::from(!before)))
+    Some(if before { at } else { at.just_before() })
 }
 
 #[cfg(test)]

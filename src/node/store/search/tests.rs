@@ -55,7 +55,7 @@ impl SearchTestStore {
 
     async fn submit(&mut self, room: RoomKey, by: &str, body: Body) -> WriteReceipt {
         self.sent_count += 1;
-        self.clock.advance_us(1_000);
+        self.clock.advance(Duration::from_millis(1));
         let placed = self.store.submit(NewEvent {
             room,
             uid: uid(by),
@@ -239,7 +239,7 @@ async fn a_message_accepted_by_two_nodes_is_found_once_at_its_earlier_position()
     let first = one
         .submit(room("lobby"), ALICE, message_body("said twice"))
         .await;
-    two.clock.advance_us(10_000);
+    two.clock.advance(Duration::from_millis(10));
     two.submit(room("lobby"), ALICE, message_body("said twice"))
         .await;
     assert_eq!(two.find("twice").await, ["said twice"]);
@@ -264,7 +264,7 @@ async fn search_finds_late_messages_and_edits_that_arrived_before_their_message(
     let mut one = SearchTestStore::start("n1");
     let mut two = SearchTestStore::start("n2");
     let id = one.send("early words").await;
-    two.clock.advance_us(60_000_000);
+    two.clock.advance(Duration::from_mins(1));
     two.store.ingest(one.log()).await.unwrap();
     two.submit(room("lobby"), ALICE, edit_body(&id, "late words"))
         .await;
@@ -338,7 +338,7 @@ async fn search_pages_go_back_in_time_without_splitting_equal_timestamps() {
             Arc::new(Event {
                 origin: Origin::parse(&format!("m{n}-0000")).unwrap(),
                 seq: moment + 1,
-                ts: Ts(START.0 + moment as i64 * 1000),
+                ts: START + Duration::from_millis(moment as u64),
                 room: room("lobby"),
                 uid: uid(ALICE),
                 name: UserName::parse("alice").unwrap(),
@@ -349,7 +349,7 @@ async fn search_pages_go_back_in_time_without_splitting_equal_timestamps() {
         node.store.ingest(events.collect()).await.unwrap();
         while node.commits.try_next().is_some() {}
     }
-    node.clock.advance_us(1_000_000);
+    node.clock.advance(Duration::from_secs(1));
     node.send("tick last").await;
     let mut all = Vec::new();
     let mut before = i64::MAX;

@@ -1,8 +1,9 @@
 //! The table of the devices on which members have signed in. It is a part of the soft state, which nodes exchange
 //! outside the log.
 
-use chat_protocol::limits::{ABANDONED_DEVICE_SIGN_INS, DEVICE_IN_USE_US};
+use chat_protocol::limits::{ABANDONED_DEVICE_SIGN_INS, DEVICE_IN_USE};
 use chat_protocol::soft::{DeviceRecord, SoftRow};
+use chat_protocol::time::micros;
 use chat_protocol::{Ts, Uid};
 use rusqlite::{Connection, OptionalExtension, Row};
 
@@ -66,7 +67,7 @@ impl Log {
                    (SELECT signed_in_at FROM soft_devices WHERE uid = ?1
                     ORDER BY signed_in_at DESC LIMIT 1 OFFSET ?2)",
             )?
-            .execute((merged.uid.as_str(), ABANDONED_ROW_SIGN_INS, DEVICE_IN_USE_US))?;
+            .execute((merged.uid.as_str(), ABANDONED_ROW_SIGN_INS, micros(DEVICE_IN_USE)))?;
         if deleted > 0 {
             // The new row may be among them. Peers must still reach the revision that this node announces.
             set_meta_number(&self.conn, REV_FLOOR_KEY, rev)?;

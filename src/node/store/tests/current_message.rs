@@ -1,6 +1,8 @@
 //! Tests that the store writes each message of a local user once, in order and durably, and that the message becomes
 //! visible only after the commit.
 
+use std::time::Duration;
+
 use super::*;
 
 #[tokio::test]
@@ -104,9 +106,9 @@ async fn a_committed_message_comes_with_the_view_that_clients_get() {
 async fn a_message_gets_a_later_timestamp_than_those_its_writer_has_seen() {
     let mut node = TestStore::start("n1");
     let mut answer = new_event(ALICE, "1", message_body("answer"));
-    answer.after = Some(Ts(START.0 + 7_000_000));
+    answer.after = Some(START + Duration::from_secs(7));
     let placed = node.submit(answer).await.unwrap();
-    assert_eq!(placed.place.ts, Ts(START.0 + 7_000_001));
+    assert_eq!(placed.place.ts, START + Duration::from_micros(7_000_001));
     let next = node.send("next").await;
     assert!(next.place.ts > placed.place.ts);
 }

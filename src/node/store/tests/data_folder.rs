@@ -215,7 +215,7 @@ async fn a_store_can_begin_a_new_origin_if_its_own_log_is_behind() {
     node.send("one").await;
     let mut lost = Event::clone(&node.log()[0]);
     lost.seq = 2;
-    lost.ts = Ts(lost.ts.0 + 1);
+    lost.ts = lost.ts.just_after();
     lost.nonce = Nonce::parse("lost").unwrap();
     let lost = Arc::new(lost);
     let report = node.store.ingest(vec![lost.clone()]).await.unwrap();

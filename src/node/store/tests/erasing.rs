@@ -1,6 +1,7 @@
 //! Tests that deleted texts leave the log, and that nothing else changes.
 
 use std::fs;
+use std::time::Duration;
 
 use chat_protocol::peer::Piece;
 use chat_protocol::soft::DeviceRecord;
@@ -188,7 +189,7 @@ async fn nodes_agree_when_a_repeated_edit_falls_back_behind_an_erased_one() {
     two.store.ingest(one.log()).await.unwrap();
     one.act(ALICE, "laptop", edit_body(&message, "from the laptop"))
         .await;
-    two.clock.advance_us(1_000_000);
+    two.clock.advance(Duration::from_secs(1));
     two.act(ALICE, "phone", edit_body(&message, "from the phone"))
         .await;
     let until_phone = two.log();

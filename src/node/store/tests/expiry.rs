@@ -1,11 +1,13 @@
 //! Tests the deletion of messages that are older than a limit.
 
+use std::time::Duration;
+
 use super::*;
 
 impl TestStore {
     /// Lets everything expire that was written so far, and returns the number of events that lose their content.
     async fn expire_until_now(&self, room: Option<RoomKey>) -> usize {
-        let cutoff = Ts(self.clock.now().0 + 1);
+        let cutoff = self.clock.now().just_after();
         let mut events = 0;
         loop {
             let expired = self.store.expire(room.clone(), cutoff).await.unwrap();
@@ -97,7 +99,7 @@ async fn many_messages_expire_in_several_transactions_and_only_once() {
         .submit_all((0..700).map(event).collect())
         .await
         .unwrap();
-    node.clock.advance_us(1_000);
+    node.clock.advance(Duration::from_millis(1));
     assert_eq!(node.expire_until_now(None).await, 700);
     node = node.restart("n1").await;
     assert_eq!(node.expire_until_now(None).await, 0);
@@ -135,7 +137,7 @@ async fn an_old_message_that_arrives_late_expires_too() {
     let mut one = TestStore::start("n1");
     let two = TestStore::start("n2");
     one.send("written during a partition").await;
-    two.clock.advance_us(1_000_000);
+    two.clock.advance(Duration::from_secs(1));
     assert_eq!(two.expire_until_now(Some(lobby())).await, 0);
     two.store.ingest(one.log()).await.unwrap();
     assert_eq!(two.expire_until_now(Some(lobby())).await, 1);
@@ -160,7 +162,7 @@ async fn a_moved_message_expires_with_the_copy_in_its_former_room() {
     let mut moved = Event::clone(&one.log()[0]);
     moved.origin = two.store.origin();
     moved.room = ops();
-    moved.ts = Ts(moved.ts.0 - 1);
+    moved.ts = moved.ts.just_before();
     one.store.ingest(vec![Arc::new(moved)]).await.unwrap();
     assert_eq!(one.expire_until_now(Some(ops())).await, 2);
     assert!(!format!("{:?}", one.log()).contains("secret"));

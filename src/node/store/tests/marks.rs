@@ -1,10 +1,11 @@
 //! Tests that marks go with their message.
 
 use chat_protocol::register::{MessageKey, Register, Stamped};
+use chat_protocol::time::{DAY, micros};
 
 use super::*;
 
-const LATER: Ts = Ts(START.0 + 86_400_000_000);
+const LATER: Ts = Ts(START.0 + micros(DAY));
 
 fn saved_rows(message: &WriteReceipt, remind_at: Option<Ts>) -> Vec<SoftRow> {
     let register = Register::saved(&uid(BOB), lobby(), &MessageKey::of(&message.id));
@@ -59,7 +60,7 @@ async fn a_reminder_outlives_its_message_until_it_is_sent() {
     let node = node
         .restart_after("DELETE FROM marks; DELETE FROM meta WHERE key = 'marks/rev'")
         .await;
-    node.expire_before(Ts(LATER.0 + 1)).await;
+    node.expire_before(LATER.just_after()).await;
     let due = |now| {
         node.store
             .read_blocking(|reader| reader.due_reminders(now))
@@ -77,7 +78,7 @@ async fn a_reminder_outlives_its_message_until_it_is_sent() {
         .merge_soft(vec![register.reminded_row(&marks)])
         .await
         .unwrap();
-    node.expire_before(Ts(LATER.0 + 1)).await;
+    node.expire_before(LATER.just_after()).await;
     assert_eq!(node.row_count("soft_reads"), 0);
 }
 

@@ -1,6 +1,6 @@
 //! Tests that the mention index follows the messages, and can be rebuilt from the log.
 
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 
 use super::*;
 
@@ -32,7 +32,7 @@ async fn the_index_follows_late_edits_deletions_and_expiry() {
     let second = node.apply("2", message_body("ask somebody")).await;
     assert_eq!(node.mentioning("bob"), ["ask @Bob, not bob"]);
 
-    node.clock.advance_us(20 * DAY_US);
+    node.clock.advance(20 * DAY);
     node.apply("e1", edit_body(&first.id, "ask @carol")).await;
     node.apply("e2", edit_body(&second.id, "ask @bob or @carol"))
         .await;

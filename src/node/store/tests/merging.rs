@@ -1,5 +1,7 @@
 //! Tests that events of other nodes produce the same state in any order and with any repetition.
 
+use std::time::Duration;
+
 use chat_protocol::VersionVector;
 use chat_protocol::server::MessageUpdate;
 use proptest::prelude::*;
@@ -16,7 +18,7 @@ pub(super) fn event(node: u8, seq: u64, ts: i64, by: &str, nonce: &str, body: Bo
     Arc::new(Event {
         origin: Origin::parse(&format!("n{node}-x")).unwrap(),
         seq,
-        ts: Ts(START.0 + ts),
+        ts: START.shifted(ts),
         room,
         uid,
         name,
@@ -318,9 +320,9 @@ async fn edits_and_deletions_by_another_user_change_nothing() {
 #[tokio::test]
 async fn a_message_that_arrives_long_after_newer_ones_is_marked_late() {
     let mut node = TestStore::start("n1");
-    node.clock.set(Ts(START.0 + 10_000_000));
+    node.clock.set(START + Duration::from_secs(10));
     node.send("newer").await;
-    let now = node.clock.now().0 - START.0;
+    let now = node.clock.now().offset_us(START);
     let late = |outcome: &Outcome| matches!(outcome, Outcome::Message(view) if view.late);
     let shown = node
         .ingest(vec![
@@ -340,7 +342,7 @@ async fn a_message_that_arrives_long_after_newer_ones_is_marked_late() {
     assert_eq!(flags, [true, false, false], "history says so too");
 
     let mut quiet = TestStore::start("n3");
-    quiet.clock.set(Ts(START.0 + 10_000_000));
+    quiet.clock.set(START + Duration::from_secs(10));
     let shown = quiet
         .ingest(vec![event(2, 1, 0, BOB, "1", message_body("x"))])
         .await;
@@ -381,7 +383,7 @@ async fn after_a_restart_new_messages_still_sort_after_received_ones() {
     node.ingest(vec![heard.clone()]).await;
     let mut node = node.restart("n1").await;
     let placed = node.send("after").await;
-    assert_eq!(placed.place.ts.0, heard.ts.0 + 1);
+    assert_eq!(placed.place.ts, heard.ts.just_after());
 }
 
 /// A random action of one user. There are few users, messages and nonces, so that many actions concern the same
@@ -422,7 +424,7 @@ fn logs(acts: &[Action]) -> Vec<Vec<Arc<Event>>> {
     let user = |first: bool| if first { ALICE } else { BOB };
     for act in acts {
         let log = &mut logs[usize::from(act.node)];
-        let ts = log.last().map_or(0, |last| last.ts.0 - START.0) + act.gap;
+        let ts = log.last().map_or(0, |last| last.ts.offset_us(START)) + act.gap;
         let target = id(user(act.target.0), &act.target.1.to_string());
         let body = match act.what {
             0..=2 => message_body(&format!("{} says {}", act.node, act.gap)),

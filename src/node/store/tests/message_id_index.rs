@@ -1,6 +1,8 @@
 //! Tests that the store finds a message by its author's id and its nonce. The table `identity` has the positions of
 //! older messages, and a cache has those of the newest ones.
 
+use std::time::Duration;
+
 use super::*;
 use crate::store::disk::data_folder::LOG_FILE;
 use crate::store::simulated::{SimulatedDisk, SimulatedStore};
@@ -193,9 +195,9 @@ impl Peers {
         };
         *seq += 1;
         let ts = if earlier {
-            Ts(START.0 - 1_000_000 + *seq as i64)
+            START - Duration::from_secs(1) + Duration::from_micros(*seq)
         } else {
-            Ts(here.0 + 1)
+            here.just_after()
         };
         let NewEvent {
             room,

@@ -20,6 +20,7 @@ mod thread_index;
 mod updates;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_protocol::server::Message;
 use chat_protocol::{Body, MessageId, Nonce, RoomKey, RoomName, Text, Ts, Uid, UserName};
@@ -86,7 +87,7 @@ impl TestStore {
     }
 
     async fn submit(&mut self, event: NewEvent) -> Result<WriteReceipt, StoreError> {
-        self.clock.advance_us(1_000);
+        self.clock.advance(Duration::from_millis(1));
         let placed = self.store.submit(event).await;
         while let Some(batch) = self.commits.try_next() {
             self.taken.extend(batch);

@@ -1,6 +1,8 @@
 //! Tests that reads cost the same in long and short logs. They count the steps that SQLite takes, because the time
 //! would differ from run to run.
 
+use std::time::Duration;
+
 use rusqlite::StatementStatus;
 
 use super::*;
@@ -15,7 +17,7 @@ const LONG_ROOM_MESSAGES: usize = 20_000;
 async fn store_with_long_room() -> TestStore {
     let mut node = TestStore::start("n1");
     for chunk in 0..LONG_ROOM_MESSAGES / 5_000 {
-        node.clock.advance_us(10_000_000);
+        node.clock.advance(Duration::from_secs(10));
         let new_events = (0..5_000).map(|n| {
             let mut event = new_event(ALICE, &format!("{chunk}-{n}"), message_body("hello"));
             if n % 2 == 0 {

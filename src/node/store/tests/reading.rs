@@ -1,7 +1,10 @@
 //! Tests of what clients and other nodes read from the store: pages of a room's history, messages that a client missed,
 //! unread counts, and the list of rooms.
 
+use std::time::Duration;
+
 use chat_protocol::MessageId;
+use chat_protocol::time::HOUR;
 
 use super::*;
 
@@ -16,7 +19,7 @@ impl TestStore {
 
     /// Stores all events in one transaction.
     async fn submit_all(&mut self, new_events: Vec<NewEvent>) -> Vec<MessageId> {
-        self.clock.advance_us(1_000_000);
+        self.clock.advance(Duration::from_secs(1));
         let placed = self.store.submit_all(new_events).await.unwrap();
         self.committed();
         placed.into_iter().map(|p| p.unwrap().id).collect()
@@ -134,7 +137,7 @@ async fn a_page_has_at_most_200_messages_and_never_splits_equal_timestamps() {
     let tie = node.newest(2);
     assert_eq!((tie.messages.len(), tie.more), (4, true));
     assert_eq!(tie.messages[0].id, ids[200], "n1 before n2 before n3");
-    assert_eq!(node.after(Ts(first.0 - 1), 1).messages.len(), 4);
+    assert_eq!(node.after(first.just_before(), 1).messages.len(), 4);
 }
 
 #[tokio::test]
@@ -223,7 +226,7 @@ async fn a_late_message_with_an_old_timestamp_is_among_the_missed_messages() {
     node.send_many(2).await;
     let seen = node.store.held();
     let other = TestStore::start("n2");
-    other.clock.set(Ts(START.0 - 3_600_000_000));
+    other.clock.set(START - HOUR);
     let old = other
         .store
         .submit(new_event(BOB, "old", message_body("an hour ago")));
@@ -257,7 +260,7 @@ async fn a_message_that_arrives_after_its_edit_is_not_skipped_when_catching_up()
     let mut node = TestStore::start("n1");
     let mut edit = Event::clone(&writer.log()[0]);
     edit.origin = Origin::parse("n3-x").unwrap();
-    edit.ts = Ts(edit.ts.0 + 5);
+    edit.ts += Duration::from_micros(5);
     edit.body = edit_body(&id, "y");
     node.store.ingest(vec![Arc::new(edit)]).await.unwrap();
     let seen = node.since(&VersionVector::new(), 50).since;

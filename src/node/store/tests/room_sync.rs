@@ -36,7 +36,7 @@ fn logs(acts: &[Action]) -> Vec<Vec<Arc<Event>>> {
     let user = |first: bool| if first { ALICE } else { BOB };
     for act in acts {
         let log = &mut logs[usize::from(act.node)];
-        let ts = log.last().map_or(0, |last| last.ts.0 - START.0) + act.gap;
+        let ts = log.last().map_or(0, |last| last.ts.offset_us(START)) + act.gap;
         let owner = user(act.target.0);
         let target = act.target.1;
         let to = id(owner, &target.to_string());

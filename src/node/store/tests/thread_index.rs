@@ -1,6 +1,7 @@
 //! Tests the thread index against a walk along the replies.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use proptest::prelude::*;
 
@@ -43,7 +44,7 @@ fn logs(steps: &[Step]) -> [Vec<Arc<Event>>; 3] {
         logs[node].push(Arc::new(Event {
             origin: Origin::parse(&format!("peer-{node}")).unwrap(),
             seq: logs[node].len() as Seq + 1,
-            ts: Ts(START.0 - 1_000_000_000 * (steps.len() - at) as i64),
+            ts: START - Duration::from_secs(1000 * (steps.len() - at) as u64),
             room: rooms()[usize::from(number % 5 == 0)].clone(),
             uid,
             name,
@@ -107,7 +108,7 @@ fn check_rooms(reader: &Reader, rooms: &[RoomKey]) -> Result<(), StoreError> {
             assert_eq!(BTreeSet::from_iter(reader.participants(&thread)?), people);
             for who in people {
                 let listed =
-                    reader.threads_of(&[who], room, thread.last..Ts(thread.last.0 + 1), None)?;
+                    reader.threads_of(&[who], room, thread.last..thread.last.just_after(), None)?;
                 assert!(listed.iter().any(|it| it.id == root.id));
             }
         }
@@ -131,7 +132,8 @@ async fn play(steps: Vec<Step>) {
         check(&node);
     }
     for left in [24, 20, 12] {
-        node.expire_before(Ts(START.0 - 1_000_000_000 * left)).await;
+        node.expire_before(START.shifted(-1_000_000_000 * left))
+            .await;
         check(&node);
     }
     for change in ["", "DELETE FROM meta WHERE key GLOB 'threads/*'"] {

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use chat_markup::fold_name;
 use chat_protocol::register::Register;
-use chat_protocol::time_units::HOUR_US;
+use chat_protocol::time::{HOUR, micros};
 use chat_protocol::{RoomKey, Ts, Uid};
 use rusqlite::OptionalExtension;
 
@@ -85,7 +85,7 @@ impl Reader {
         let mut turns = Vec::new();
         for who in self.participants(thread)? {
             if let Participant::Author(uid) = &who {
-                let first = self.first_turn(thread, &who, Ts(thread.first.0 + 1))?;
+                let first = self.first_turn(thread, &who, thread.first.just_after())?;
                 turns.extend(first.map(|ts| (ts, uid.clone())));
             }
         }
@@ -93,7 +93,7 @@ impl Reader {
         turns.dedup();
         let mut replies = Vec::new();
         for (ts, uid) in turns.into_iter().take(limit) {
-            let at_that_time = self.thread_replies(thread, ts..Ts(ts.0 + 1), usize::MAX)?;
+            let at_that_time = self.thread_replies(thread, ts..ts.just_after(), usize::MAX)?;
             replies.extend(at_that_time.into_iter().find(|reply| reply.id.uid() == uid));
         }
         Ok(replies)
@@ -116,7 +116,7 @@ impl Reader {
                 .optional()?
             {
                 let end = rooms.entry(self.room(rid)?).or_default();
-                end.0 = end.0.max((hour + 1).saturating_mul(HOUR_US));
+                *end = (*end).max(Ts((hour + 1).saturating_mul(micros(HOUR))));
                 before = rid;
             }
         }
@@ -132,9 +132,10 @@ impl Reader {
         last: Range<Ts>,
         unread_by: Option<&Uid>,
     ) -> Result<Vec<Thread>, StoreError> {
+        let hour_us = micros(HOUR);
         let select = format!(
             "SELECT {THREAD_COLUMNS} FROM thread_participants p CROSS JOIN threads t USING (tid)
-             WHERE p.who = ?1 AND p.rid = ?2 AND p.hour BETWEEN ?3 / {HOUR_US} AND ?4 / {HOUR_US}
+             WHERE p.who = ?1 AND p.rid = ?2 AND p.hour BETWEEN ?3 / {hour_us} AND ?4 / {hour_us}
                AND t.last >= ?3 AND t.last < ?4 AND t.last > t.first
                AND NOT EXISTS (SELECT 1 FROM soft_reads r
                  WHERE r.uid = ?5 || t.key AND r.rid = ?2 AND r.oid = ?6 AND r.seq >= t.last)"

@@ -122,7 +122,7 @@ impl Reader {
                 seq: row.get::<_, i64>(4)? as Seq,
             })
         };
-        let start = time.start.0.max(thread.first.0 + 1);
+        let start = time.start.max(thread.first.just_after()).0;
         let mut replies = Vec::new();
         for tid in &thread.parts {
             for reply in select
@@ -193,7 +193,7 @@ impl Reader {
         thread: &Thread,
         after: Option<Ts>,
     ) -> Result<Page, StoreError> {
-        let time = Ts(after.map_or(0, |after| after.0.saturating_add(1)))..Ts(i64::MAX);
+        let time = after.map_or(Ts(0), Ts::just_after)..Ts(i64::MAX);
         // A full page still takes the messages that have the time of its last one.
         let replies = self.thread_replies(thread, time, 2 * HISTORY_MAX)?;
         let first = after.is_none().then_some(&thread.id);

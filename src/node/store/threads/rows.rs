@@ -3,7 +3,7 @@
 use chat_markup::fold_name;
 use chat_protocol::MessageId;
 use chat_protocol::register::{FOLLOWER_PREFIX, MessageKey};
-use chat_protocol::time_units::HOUR_US;
+use chat_protocol::time::{HOUR, micros};
 use rusqlite::{Connection, OptionalExtension};
 
 use super::Tid;
@@ -67,7 +67,7 @@ impl Entry {
                 "INSERT OR IGNORE INTO thread_participants
                  SELECT tid, ?2, nullif(?3, ?2), rid, last / ?4 FROM threads WHERE tid = ?1",
             )?
-            .execute((tid, &who, spelling, HOUR_US))?;
+            .execute((tid, &who, spelling, micros(HOUR)))?;
         }
         Ok(())
     }
@@ -104,9 +104,10 @@ impl Entry {
             [self.is_shown, self.is_native].map(|counts| sign * i64::from(counts));
         conn.prepare_cached("UPDATE threads SET first = ?2, last = ?3, shown = shown + ?4, native = native + ?5 WHERE tid = ?1")?
             .execute((self.tid, first, last, shown, native))?;
-        if last / HOUR_US != before / HOUR_US {
+        let hour = last / micros(HOUR);
+        if hour != before / micros(HOUR) {
             conn.prepare_cached("UPDATE thread_participants SET hour = ?2 WHERE tid = ?1")?
-                .execute((self.tid, last / HOUR_US))?;
+                .execute((self.tid, hour))?;
         }
         Ok(())
     }
@@ -171,7 +172,7 @@ pub(in crate::store) fn add_followers(
         "INSERT OR IGNORE INTO thread_participants
          SELECT t.tid, '+' || substr(r.uid, length(?2) + 1), NULL, t.rid, t.last / ?3
          FROM soft_reads r CROSS JOIN threads t ON t.key = ?1 WHERE r.uid >= ?2 || ?4 AND r.uid < ?2 || ?4 || '{'",
-    )?.execute((thread.as_str(), prefix, HOUR_US, user))?;
+    )?.execute((thread.as_str(), prefix, micros(HOUR), user))?;
     Ok(())
 }
 

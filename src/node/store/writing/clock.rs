@@ -6,9 +6,11 @@
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicI64, Ordering};
+use std::time::Duration;
 
 use chat_protocol::Ts;
-use chat_protocol::limits::CLOCK_AHEAD_MAX_US;
+use chat_protocol::limits::CLOCK_AHEAD_MAX;
+use chat_protocol::time::micros;
 
 use crate::support::injected_faults::{InjectedFault, is_injected};
 
@@ -31,8 +33,8 @@ impl ManualClock {
         self.0.store(ts.0, Ordering::SeqCst);
     }
 
-    pub fn advance_us(&self, us: i64) {
-        self.0.fetch_add(us, Ordering::SeqCst);
+    pub fn advance(&self, time: Duration) {
+        self.0.fetch_add(micros(time), Ordering::SeqCst);
     }
 }
 
@@ -48,9 +50,9 @@ impl<C: Clock> Clock for std::sync::Arc<C> {
     }
 }
 
-/// The bucket size of `HybridClock::ahead`, in microseconds. That map holds event timestamps that are more than 10 s in
-/// the future, until they are within 10 s. To save memory, it keeps only the latest timestamp of each bucket.
-const AHEAD_STEP_US: i64 = 1_000_000;
+/// The bucket size of `HybridClock::ahead`. That map holds event timestamps that are more than 10 s in the future,
+/// until they are within 10 s. To save memory, it keeps only the latest timestamp of each bucket.
+const AHEAD_STEP: Duration = Duration::from_secs(1);
 
 /// Maximum number of future timestamps that the clock remembers. At one per second, this covers a day. Beyond the
 /// limit, the timestamps furthest in the future are dropped.
@@ -61,12 +63,12 @@ const AHEAD_STEPS_MAX: usize = 100_000;
 /// wrong clock cannot skew the timestamps of all nodes.
 #[derive(Clone, Debug, Default)]
 pub struct HybridClock {
-    last: i64,
+    last: Ts,
     /// The latest physical time so far.
-    reached: i64,
+    reached: Ts,
     /// Times of other nodes' events that the clock still ignores, because they are more than 10 s in the future. The
     /// key is the time in seconds. Only the latest time within each second is kept.
-    ahead: BTreeMap<i64, i64>,
+    ahead: BTreeMap<i64, Ts>,
 }
 
 impl HybridClock {
@@ -76,14 +78,14 @@ impl HybridClock {
         let horizon = self.horizon(now);
         self.catch_up(horizon);
         let after = after.filter(|_| !is_injected(InjectedFault::IgnoresAfter));
-        let after = after.map_or(0, |after| after.0);
+        let after = after.unwrap_or_default();
         let floor = if after <= horizon {
             self.last.max(after)
         } else {
             self.last
         };
-        self.last = now.0.max(floor + 1);
-        Ts(self.last)
+        self.last = now.max(floor.just_after());
+        self.last
     }
 
     /// Records the time of an event that another node wrote, so that this node's next events get later times. If the
@@ -92,12 +94,13 @@ impl HybridClock {
         if is_injected(InjectedFault::ClockIgnoresPeers) {
             return;
         }
-        if ts.0 <= self.horizon(now) {
-            self.last = self.last.max(ts.0);
+        if ts <= self.horizon(now) {
+            self.last = self.last.max(ts);
             return;
         }
-        let greatest = self.ahead.entry(ts.0 / AHEAD_STEP_US).or_insert(ts.0);
-        *greatest = (*greatest).max(ts.0);
+        let bucket = ts.0 / micros(AHEAD_STEP);
+        let greatest = self.ahead.entry(bucket).or_insert(ts);
+        *greatest = (*greatest).max(ts);
         if self.ahead.len() > AHEAD_STEPS_MAX {
             self.ahead.pop_last();
         }
@@ -106,20 +109,20 @@ impl HybridClock {
     /// After a restart, restores the timestamp of this node's last event. The next event always gets a later time, even
     /// if the recorded one is far in the future.
     pub fn resume(&mut self, last: Ts) {
-        self.last = self.last.max(last.0);
-        self.reached = self.reached.max(last.0);
+        self.last = self.last.max(last);
+        self.reached = self.reached.max(last);
     }
 
     /// Returns the latest timestamp that counts. After the time was set back, all nodes continue after their last
     /// events. They must then still count each other's timestamps, or a reply could sort before its question.
-    fn horizon(&mut self, now: Ts) -> i64 {
-        self.reached = self.reached.max(now.0);
-        let is_set_back = self.last > now.0.saturating_add(CLOCK_AHEAD_MAX_US);
-        let time = if is_set_back { self.reached } else { now.0 };
-        time.saturating_add(CLOCK_AHEAD_MAX_US)
+    fn horizon(&mut self, now: Ts) -> Ts {
+        self.reached = self.reached.max(now);
+        let is_set_back = self.last > now + CLOCK_AHEAD_MAX;
+        let time = if is_set_back { self.reached } else { now };
+        time + CLOCK_AHEAD_MAX
     }
 
-    fn catch_up(&mut self, horizon: i64) {
+    fn catch_up(&mut self, horizon: Ts) {
         while let Some(first) = self.ahead.first_entry() {
             if *first.get() > horizon {
                 break;
@@ -138,7 +141,7 @@ mod tests {
     const NOW: Ts = Ts(1_763_800_000_000_000);
 
     fn ahead(us: i64) -> Ts {
-        Ts(NOW.0 + us)
+        NOW.shifted(us)
     }
 
     #[test]
@@ -160,10 +163,11 @@ mod tests {
     #[test]
     fn timestamps_more_than_ten_seconds_in_the_future_are_ignored() {
         let mut clock = HybridClock::default();
-        clock.observe(ahead(CLOCK_AHEAD_MAX_US + 1), NOW);
-        assert_eq!(clock.next(NOW, Some(ahead(CLOCK_AHEAD_MAX_US + 1))), NOW);
-        let at_the_bound = ahead(CLOCK_AHEAD_MAX_US);
-        assert_eq!(clock.next(NOW, Some(at_the_bound)).0, at_the_bound.0 + 1);
+        let at_the_bound = NOW + CLOCK_AHEAD_MAX;
+        let beyond = at_the_bound.just_after();
+        clock.observe(beyond, NOW);
+        assert_eq!(clock.next(NOW, Some(beyond)), NOW);
+        assert_eq!(clock.next(NOW, Some(at_the_bound)), beyond);
     }
 
     #[test]
@@ -184,8 +188,8 @@ mod tests {
     #[test]
     fn remembered_future_timestamps_take_bounded_memory() {
         let mut clock = HybridClock::default();
-        for step in 0..AHEAD_STEPS_MAX as i64 + 100 {
-            clock.observe(ahead(CLOCK_AHEAD_MAX_US + (step + 1) * AHEAD_STEP_US), NOW);
+        for step in 0..AHEAD_STEPS_MAX as u32 + 100 {
+            clock.observe(NOW + CLOCK_AHEAD_MAX + (step + 1) * AHEAD_STEP, NOW);
         }
         assert_eq!(clock.ahead.len(), AHEAD_STEPS_MAX);
     }
@@ -212,7 +216,7 @@ mod tests {
                 } else {
                     let ts = clock.next(ahead(now), Some(ahead(other)));
                     prop_assert!(ts > last && ts >= ahead(now));
-                    prop_assert!(other > now + CLOCK_AHEAD_MAX_US || ts > ahead(other));
+                    prop_assert!(ahead(other) > ahead(now) + CLOCK_AHEAD_MAX || ts > ahead(other));
                     last = ts;
                 }
             }

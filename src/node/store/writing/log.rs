@@ -7,7 +7,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicI64, Ordering};
 
-use chat_protocol::limits::CLOCK_AHEAD_MAX_US;
+use chat_protocol::limits::CLOCK_AHEAD_MAX;
 use chat_protocol::{Body, Event, MessageId, Origin, Seq, Ts, VersionVector};
 use rusqlite::{Connection, OptionalExtension};
 
@@ -265,7 +265,7 @@ impl Log {
                 break;
             }
             self.hybrid_clock.observe(Ts(ts), now);
-            if ts <= now.0 + CLOCK_AHEAD_MAX_US {
+            if Ts(ts) <= now + CLOCK_AHEAD_MAX {
                 break;
             }
         }
@@ -347,10 +347,7 @@ impl Log {
         if lead_us == 0 {
             return Ok(());
         }
-        let limit = now
-            .0
-            .saturating_add(lead_us)
-            .saturating_add(CLOCK_AHEAD_MAX_US);
+        let limit = now.shifted(lead_us) + CLOCK_AHEAD_MAX;
         let sql = "SELECT ts FROM events WHERE rid = ?1 AND oid = ?2 ORDER BY seq DESC LIMIT 1";
         let mut select = self.conn.prepare_cached(sql)?;
         let mut times = Vec::from_iter(after);
@@ -358,7 +355,7 @@ impl Log {
             let newest = select.query_row((rid, oid), |row| row.get(0));
             times.extend(newest.optional()?.map(Ts));
         }
-        if let Some(newest) = times.into_iter().filter(|ts| ts.0 <= limit).max() {
+        if let Some(newest) = times.into_iter().filter(|ts| *ts <= limit).max() {
             self.hybrid_clock.resume(newest);
         }
         Ok(())

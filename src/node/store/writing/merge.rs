@@ -13,7 +13,7 @@
 //! - Only the author may edit or delete a message. The message's id names the author, so the store can check this even
 //!   if it does not have the message yet.
 
-use chat_protocol::limits::LATE_AFTER_US;
+use chat_protocol::limits::LATE_AFTER;
 use chat_protocol::{Body, Event, Ts};
 use rusqlite::{Connection, OptionalExtension};
 
@@ -144,7 +144,7 @@ impl Merge<'_> {
     /// Returns whether clients should mark a message as late: it arrives more than 5 s after its time `ts`, and
     /// the room already has newer messages.
     fn is_late(&self, rid: Rid, ts: i64) -> Result<bool, StoreError> {
-        if self.now.0 - ts <= LATE_AFTER_US {
+        if self.now.since(Ts(ts)) <= LATE_AFTER {
             return Ok(false);
         }
         Ok(newest_time(self.conn, rid)?.is_some_and(|newest| newest.0 > ts))
