@@ -22,22 +22,25 @@ use std::sync::atomic::{AtomicBool, AtomicI64, AtomicUsize, Ordering};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use chat_common::lock::lock;
-use chat_protocol::limits::CLOCK_AHEAD_MAX_US;
+use chat_protocol::limits::CLOCK_AHEAD_MAX;
+use chat_protocol::time::{HOUR, SteadyTime, micros};
 use chat_protocol::{MessageId, Ts};
 
-pub(crate) use self::discipline::AGREEMENT_US;
+pub(crate) use self::discipline::AGREEMENT;
 pub use self::discipline::Discipline;
 use self::discipline::Vote;
 use self::floor::Floor;
+use self::steps::RECORD_AGE_MAX;
 pub(crate) use self::steps::{ClockRecord, Steps};
-use self::steps::{HOUR_US, RECORD_AGE_MAX_US};
 use super::store::Clock;
 
-/// The node starts a new event log if the last event of its current log is dated more than this many microseconds in
-/// the future. Timestamps in a log always increase, so all later events in that log would be dated in the future too.
-/// In normal operation, an event can be ahead by half of this limit, because a client may ask for a timestamp up to
-/// `CLOCK_AHEAD_MAX_US` in the future.
-pub const OWN_LOG_AHEAD_US: i64 = 2 * CLOCK_AHEAD_MAX_US;
+/// The node starts a new event log if the last event of its current log is dated further than this in the future.
+/// Timestamps in a log always increase, so all later events in that log would be dated in the future too. In normal
+/// operation, an event can be ahead by half of this limit, because a client may ask for a timestamp up to
+/// `CLOCK_AHEAD_MAX` in the future.
+pub const OWN_LOG_AHEAD: Duration = CLOCK_AHEAD_MAX.saturating_mul(2);
+
+pub(crate) const AGREEMENT_US: i64 = micros(AGREEMENT);
 
 /// Maximum number of urgent messages whose beginning the clock remembers. The older half makes room, so reading
 /// any number of old pages costs little, and leaves the newest ones.
@@ -47,20 +50,20 @@ const BEGINNINGS_MAX: usize = 8192;
 #[derive(Debug)]
 pub struct NodeClock {
     started: Instant,
-    wall_at_start: i64,
+    wall_at_start: Ts,
     /// Artificial error of this machine's wall clock, in microseconds; for tests.
     error_us: AtomicI64,
-    /// How far `own` and `now` are ahead of `steady`. Each is one number, so no reader sees half a step.
+    /// How far `own` and `now` are ahead of `base`. Each is one number, so no reader sees half a step.
     own_us: AtomicI64,
     now_us: AtomicI64,
     /// The least `now_us` so far.
     least_us: AtomicI64,
     /// True with `--trust-clock`.
     dates_by_clock: AtomicBool,
-    /// The steady time at which a peer last dated an event correctly while this node's log was in the future.
-    peer_returned_at: AtomicI64,
-    /// The steady times at which messages became urgent.
-    beginnings: Mutex<HashMap<MessageId, Ts>>,
+    /// When a peer last dated an event correctly while this node's log was in the future.
+    peer_returned_at: Mutex<Option<SteadyTime>>,
+    /// When messages became urgent.
+    beginnings: Mutex<HashMap<MessageId, SteadyTime>>,
     /// Number of clocks in the last vote, this node's included.
     clock_count: AtomicUsize,
     discipline: Mutex<Discipline>,
@@ -77,13 +80,13 @@ impl NodeClock {
     pub fn start_wrong(error_us: i64) -> NodeClock {
         NodeClock {
             started: Instant::now(),
-            wall_at_start: wall_us() + error_us,
+            wall_at_start: wall().shifted(error_us),
             error_us: AtomicI64::new(error_us),
             own_us: AtomicI64::new(0),
             now_us: AtomicI64::new(0),
             least_us: AtomicI64::new(0),
             dates_by_clock: AtomicBool::new(false),
-            peer_returned_at: AtomicI64::new(0),
+            peer_returned_at: Mutex::default(),
             beginnings: Mutex::default(),
             clock_count: AtomicUsize::new(1),
             discipline: Mutex::default(),
@@ -94,14 +97,19 @@ impl NodeClock {
     /// Returns a time that advances with the monotonic clock and is never set back. Use it for
     /// durations.
     pub fn steady(&self) -> Ts {
-        Ts(self.wall_at_start + self.elapsed().as_micros() as i64)
+        self.base()
+    }
+
+    /// Returns the wall clock at the start plus the monotonic time since then. It makes no steps.
+    pub(crate) fn base(&self) -> Ts {
+        self.wall_at_start + self.started.elapsed()
     }
 
     /// Returns the time without the correction by a majority, for comparison with other nodes. If
     /// the nodes compared their corrected times, they would correct each other's corrections
     /// without end.
     pub fn own(&self) -> Ts {
-        Ts(self.steady().0 + self.own_adjustment_us())
+        self.base().shifted(self.own_adjustment_us())
     }
 
     /// Returns the time, unless it is in doubt.
@@ -113,7 +121,7 @@ impl NodeClock {
     /// Takes the operator's word that it is about `time`. Returns false if the node's time is another one.
     pub(crate) fn confirm(&self, time: Ts) -> bool {
         let mut discipline = lock(&self.discipline);
-        let is_right = time.0.abs_diff(self.now().0) <= HOUR_US.unsigned_abs();
+        let is_right = time.abs_diff(self.now()) <= HOUR;
         if is_right {
             discipline.steps = Steps::default();
         }
@@ -169,15 +177,15 @@ impl NodeClock {
 
     /// Returns the time of the machine's clock.
     pub(crate) fn wall(&self) -> Ts {
-        Ts(self.wall_us())
+        wall().shifted(self.error_us.load(Ordering::Relaxed))
     }
 
-    /// Returns how far `own` is ahead of `steady`.
+    /// Returns how far `own` is ahead of `base`.
     pub(crate) fn own_adjustment_us(&self) -> i64 {
         self.own_us.load(Ordering::Relaxed)
     }
 
-    /// Returns how far `now` is ahead of `steady`.
+    /// Returns how far `now` is ahead of `base`.
     pub(crate) fn adjustment_us(&self) -> i64 {
         self.now_us.load(Ordering::Relaxed)
     }
@@ -190,34 +198,37 @@ impl NodeClock {
         }
         let now = self.now();
         let floor = self.floor().filter(|floor| is_future(*floor, now));
-        let own_lead_us = floor.map_or(0, |floor| floor.0 - now.0 + RECORD_AGE_MAX_US);
+        let own_lead_us = floor.map_or(0, |floor| micros(floor.since(now) + RECORD_AGE_MAX));
         lock(&self.discipline).peer_lead_us().max(own_lead_us)
     }
 
     /// Returns whether ages that the machine's clock measures, such as those of files, may be too great.
     pub(crate) fn is_machine_ahead(&self) -> bool {
-        is_future(Ts(self.wall_us()), self.now())
+        is_future(self.wall(), self.now())
     }
 
     /// Returns the earliest date that this run can have given to something of this age.
     pub(crate) fn earliest_date(&self, age_us: i64) -> Ts {
-        Ts(self.steady().0 + self.least_us.load(Ordering::Relaxed) - age_us)
+        self.base()
+            .shifted(self.least_us.load(Ordering::Relaxed) - age_us)
     }
 
     /// Returns when a message became urgent, by the present time. That is `recorded`, unless the time has jumped since
     /// the node first asked, or `recorded` was in the future then. So a step neither stops the rounds nor skips any.
     pub(crate) fn beginning_of(&self, id: &MessageId, recorded: Ts) -> Ts {
         let mut beginnings = lock(&self.beginnings);
-        let adjustment_us = self.adjustment_us();
         if beginnings.len() >= BEGINNINGS_MAX && !beginnings.contains_key(id) {
             let mut times = Vec::from_iter(beginnings.values().copied());
             let (_, median, _) = times.select_nth_unstable(BEGINNINGS_MAX / 2 - 1);
             beginnings.retain(|_, began| *began > *median);
         }
-        let first_seen = Ts(recorded.0 - adjustment_us).min(self.steady());
-        let began = beginnings.entry(id.clone()).or_insert(first_seen).0 + adjustment_us;
-        if (began - recorded.0).abs() > AGREEMENT_US {
-            Ts(began)
+        let steady = self.elapsed();
+        let now = self.date_at(steady);
+        let first_seen = steady - now.since(recorded);
+        let age = steady.since(*beginnings.entry(id.clone()).or_insert(first_seen));
+        let began = now - age;
+        if began.abs_diff(recorded) > AGREEMENT {
+            began
         } else {
             recorded
         }
@@ -241,10 +252,8 @@ impl NodeClock {
     /// Takes the time of another node's new event. `last_written` is the time of this node's last event.
     pub(crate) fn record_peer_event(&self, ts: Ts, last_written: Ts) {
         let now = self.now();
-        if is_future(last_written, now) && ts.0.abs_diff(now.0) <= CLOCK_AHEAD_MAX_US.unsigned_abs()
-        {
-            self.peer_returned_at
-                .store(self.steady().0, Ordering::Relaxed);
+        if is_future(last_written, now) && ts.abs_diff(now) <= CLOCK_AHEAD_MAX {
+            *lock(&self.peer_returned_at) = Some(self.elapsed());
         }
     }
 
@@ -254,8 +263,8 @@ impl NodeClock {
     }
 
     fn may_date_earlier(&self) -> bool {
-        let since_us = self.steady().0 - self.peer_returned_at.load(Ordering::Relaxed);
-        let has_peer_returned = since_us < OWN_LOG_AHEAD_US;
+        let has_peer_returned =
+            lock(&self.peer_returned_at).is_some_and(|at| self.elapsed().since(at) < OWN_LOG_AHEAD);
         let is_before_verified = is_future(lock(&self.floor).verified, self.now());
         self.dates_by_clock.load(Ordering::Relaxed)
             || (!is_before_verified
@@ -276,7 +285,7 @@ impl NodeClock {
     pub fn keep(&self) {
         let mut discipline = lock(&self.discipline);
         let now = self.elapsed();
-        if let Some(step_us) = discipline.follow(now, self.wall_us() - self.own().0) {
+        if let Some(step_us) = discipline.follow(now, self.wall().offset_us(self.own())) {
             tracing::warn!(
                 seconds = step_us / 1_000_000,
                 "this machine's clock was set"
@@ -296,24 +305,25 @@ impl NodeClock {
         self.clock_count.load(Ordering::Acquire)
     }
 
-    fn elapsed(&self) -> Duration {
-        self.started.elapsed()
+    fn elapsed(&self) -> SteadyTime {
+        SteadyTime::after_start(self.started.elapsed())
     }
 
-    fn wall_us(&self) -> i64 {
-        wall_us() + self.error_us.load(Ordering::Relaxed)
+    /// Returns the date of a steady time, by the present adjustment.
+    fn date_at(&self, steady: SteadyTime) -> Ts {
+        (self.wall_at_start + steady.since_start()).shifted(self.adjustment_us())
     }
 }
 
 impl Clock for NodeClock {
     fn now(&self) -> Ts {
-        Ts(self.steady().0 + self.adjustment_us())
+        self.date_at(self.elapsed())
     }
 }
 
 /// Returns whether `ts` is so far after `now` that one of them comes from a wrong clock.
 pub(crate) fn is_future(ts: Ts, now: Ts) -> bool {
-    ts.0.saturating_sub(now.0) > OWN_LOG_AHEAD_US
+    ts.since(now) > OWN_LOG_AHEAD
 }
 
 /// Returns a stored time, or 0 if a wrong clock has put it after `latest`. A marker in the future would otherwise
@@ -322,8 +332,8 @@ pub(crate) fn unless_future(ts: Ts, latest: Ts) -> Ts {
     if is_future(ts, latest) { Ts(0) } else { ts }
 }
 
-/// Returns the microseconds since 1970.
-fn wall_us() -> i64 {
+/// Reads the machine's clock.
+fn wall() -> Ts {
     let since = SystemTime::now().duration_since(UNIX_EPOCH);
-    since.map_or(0, |since| since.as_micros() as i64)
+    Ts(since.map_or(0, micros))
 }

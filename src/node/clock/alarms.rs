@@ -4,10 +4,11 @@ use chat_common::lock::lock;
 use chat_protocol::Ts;
 use chat_protocol::health::units::duration;
 use chat_protocol::health::{Alarm, AlarmKind};
+use chat_protocol::time::micros;
 use jiff::tz::TimeZone;
 
 use super::discipline::Vote;
-use super::{AGREEMENT_US, NodeClock, is_future};
+use super::{AGREEMENT, NodeClock, is_future};
 use crate::store::Clock;
 
 const CHECK_CLOCK: &str = "date -u     # on that machine, shows its clock\n\
@@ -28,12 +29,12 @@ impl NodeClock {
 
     pub(super) fn machine_alarm(&self) -> Option<Alarm> {
         let vote = lock(&self.discipline).vote;
-        let ahead_us = self.wall_us() - self.now().0;
+        let ahead_us = self.wall().offset_us(self.now());
         let text = match vote {
             Vote::Disputed { .. } => format!(
                 "this machine's clock differs from another one, and no majority tells which is right: {PAUSED}"
             ),
-            Vote::Verified if ahead_us.abs() > AGREEMENT_US => {
+            Vote::Verified if ahead_us.saturating_abs() > micros(AGREEMENT) => {
                 let side = if ahead_us > 0 { "ahead of" } else { "behind" };
                 let seconds = ahead_us.unsigned_abs() as f64 / 1e6;
                 format!("this machine's clock is {seconds:.1} s {side} the node's time: correct it")

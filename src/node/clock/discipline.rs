@@ -3,10 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use super::steps::{HOUR_US, Steps};
+use chat_protocol::time::{DAY, SteadyTime, micros};
 
-/// Time since the node's start.
-type Moment = Duration;
+use super::steps::{HARMLESS_STEP_MAX, Steps};
 
 /// Maximum speed at which the time is adjusted to the wall clock, in parts per million. NTP uses
 /// the same limit, and the drift of a quartz clock is ten times smaller.
@@ -14,13 +13,13 @@ const SLEW_PPM: i64 = 500;
 
 /// How long the last known clock of an unreachable node still votes. Otherwise, each restart of one of three nodes would
 /// return an outvoted node to its wrong clock.
-const PEER_OFFSET_KEPT: Duration = Duration::from_secs(24 * 60 * 60);
+const PEER_OFFSET_KEPT: Duration = DAY;
 
-/// Two clocks agree if they differ by at most this many microseconds. A greater difference raises an alarm.
-pub(crate) const AGREEMENT_US: i64 = 2_000_000;
+/// Two clocks agree if they differ by at most this much. A greater difference raises an alarm.
+pub(crate) const AGREEMENT: Duration = Duration::from_secs(2);
 
-/// A greater difference from the wall clock, in microseconds, is a step. Slewing would need over half an hour for it.
-const STEP_MIN_US: i64 = AGREEMENT_US / 2;
+/// A greater difference from the wall clock is a step. Slewing would need over half an hour for it.
+const STEP_MIN: Duration = Duration::from_secs(1);
 
 /// The node follows a step of the wall clock that has lasted this long, so that a short glitch misdates nothing.
 const STEP_WAIT: Duration = Duration::from_secs(30);
@@ -36,20 +35,20 @@ const PEER_ABSENT_AFTER: Duration = Duration::from_secs(10);
 #[derive(Debug, Default)]
 pub struct Discipline {
     slew_us: i64,
-    slewed_at: Moment,
+    slewed_at: SteadyTime,
     correction: i64,
     peers: BTreeMap<String, PeerClock>,
     /// Replaces `STEP_WAIT`.
     step_wait: Option<Duration>,
     /// The size of a step that the node does not follow yet, and when it was first seen.
-    pending_step: Option<(i64, Moment)>,
-    offsets_stale_until: Moment,
+    pending_step: Option<(i64, SteadyTime)>,
+    offsets_stale_until: SteadyTime,
     pub(crate) steps: Steps,
     /// When `correct` last ran, and how far the node's time was from its base then.
-    corrected: (Moment, i64),
+    corrected: (SteadyTime, i64),
     pub(super) vote: Vote,
     /// After a verified time was set back: when it reaches its old value again.
-    set_back_until: Moment,
+    set_back_until: SteadyTime,
 }
 
 /// The verdict of the machines' clocks on the node's time.
@@ -68,7 +67,7 @@ struct PeerClock {
     /// How far that clock is ahead of this node's, both before their correction by a majority.
     offset_us: i64,
     has_stepped: bool,
-    heard: Moment,
+    heard: SteadyTime,
     /// `None` unless the node is known to run on another machine.
     machine: Option<String>,
 }
@@ -76,10 +75,10 @@ struct PeerClock {
 impl Discipline {
     /// Follows the wall clock, which is `ahead_us` microseconds ahead of this node's clock: slowly if the difference is
     /// small, and otherwise in one step once it has lasted. Returns the size of that step.
-    pub(crate) fn follow(&mut self, now: Moment, ahead_us: i64) -> Option<i64> {
-        let is_same = |(size, _): &(i64, Moment)| (size - ahead_us).abs() <= STEP_MIN_US;
+    pub(crate) fn follow(&mut self, now: SteadyTime, ahead_us: i64) -> Option<i64> {
+        let is_same = |(size, _): &(i64, SteadyTime)| (size - ahead_us).abs() <= micros(STEP_MIN);
         let (size, since) = self.pending_step.filter(is_same).unwrap_or((ahead_us, now));
-        self.pending_step = (ahead_us.abs() > STEP_MIN_US).then_some((size, since));
+        self.pending_step = (ahead_us.abs() > micros(STEP_MIN)).then_some((size, since));
         if self.pending_step.is_none() || now < since + self.step_wait.unwrap_or(STEP_WAIT) {
             self.slew_towards(now, ahead_us);
             return None;
@@ -89,7 +88,7 @@ impl Discipline {
     }
 
     /// Moves this node's clock. The node's time stays until the next vote.
-    fn step(&mut self, now: Moment, by_us: i64) {
+    fn step(&mut self, now: SteadyTime, by_us: i64) {
         self.slew_us += by_us;
         self.correction -= by_us;
         self.pending_step = None;
@@ -105,8 +104,8 @@ impl Discipline {
     }
 
     /// Adjusts the time slowly to the wall clock, which is `ahead_us` microseconds ahead of the node's time.
-    pub fn slew_towards(&mut self, now: Moment, ahead_us: i64) {
-        let passed_us = (now - self.slewed_at.min(now)).as_micros() as i64;
+    pub fn slew_towards(&mut self, now: SteadyTime, ahead_us: i64) {
+        let passed_us = micros(now.since(self.slewed_at));
         let most = passed_us.saturating_mul(SLEW_PPM) / 1_000_000;
         self.slew_us += ahead_us.clamp(-most, most);
         self.slewed_at = now;
@@ -114,7 +113,7 @@ impl Discipline {
 
     /// Records that another node's clock is `offset_us` microseconds ahead of this node's clock. Both clocks are read
     /// before their correction by a majority.
-    pub fn record_offset(&mut self, now: Moment, node: &str, offset_us: i64) {
+    pub fn record_offset(&mut self, now: SteadyTime, node: &str, offset_us: i64) {
         if now < self.offsets_stale_until {
             return;
         }
@@ -124,7 +123,7 @@ impl Discipline {
             heard: now,
             machine: None,
         });
-        peer.has_stepped |= offset_us.saturating_sub(peer.offset_us) > HOUR_US;
+        peer.has_stepped |= offset_us.saturating_sub(peer.offset_us) > micros(HARMLESS_STEP_MAX);
         peer.offset_us = offset_us;
         peer.heard = now;
     }
@@ -145,7 +144,7 @@ impl Discipline {
     }
 
     /// Holds the vote. The node uses its own clock, unless a majority of the machines agrees on another time.
-    pub fn correct(&mut self, now: Moment) {
+    pub fn correct(&mut self, now: SteadyTime) {
         self.peers
             .retain(|_, peer| now < peer.heard + PEER_OFFSET_KEPT);
         let votes = self.votes();
@@ -192,7 +191,7 @@ impl Discipline {
     }
 
     /// Records how the node's time has jumped since the last vote.
-    fn note_step(&mut self, now: Moment) {
+    fn note_step(&mut self, now: SteadyTime) {
         let adjustment_us = self.slew_us.saturating_add(self.correction);
         let (at, before_us) = std::mem::replace(&mut self.corrected, (now, adjustment_us));
         let step_us = if agree(adjustment_us, before_us) {
@@ -202,18 +201,20 @@ impl Discipline {
         };
         let size = Duration::from_micros(step_us.unsigned_abs());
         if step_us > 0 {
-            self.set_back_until = self.set_back_until.saturating_sub(size);
+            self.set_back_until -= size;
         } else if step_us < 0 && self.vote == Vote::Verified {
             self.set_back_until = self.set_back_until.max(now) + size;
         }
-        // A step to a clock that was there all along is a correction.
+        // A step forward is in doubt only if the clocks that agree with it have stepped too, or if there are none. Say
+        // this node's time jumps from 09:00 to 12:00. If a peer has shown 12:00 without a jump, the node was slow and is
+        // now right, so the 3 hours do not count. Of such a step, only the part counts that cancels earlier steps back:
+        // with a sum of -2 hours it counts 2, which leaves 0. A step back always counts.
         let counted_us = if self.agreeing().all(|peer| peer.has_stepped) {
             step_us
         } else {
             step_us.min(self.steps.sum_us.min(0).saturating_neg())
         };
-        let passed_us = now.saturating_sub(at).as_micros() as i64;
-        self.steps.advance(passed_us, counted_us);
+        self.steps.advance(now.since(at), counted_us);
     }
 
     /// Returns whether the time is certain enough for what cannot be undone.
@@ -236,7 +237,7 @@ impl Discipline {
     /// Returns whether a node whose last events are dated in the future may date new ones by its time, which sorts them
     /// before those events. That needs a verified time. If the whole cluster was set back, all nodes continue after
     /// their last events and so keep the order, unless another node has already returned to the time.
-    pub(crate) fn may_date_earlier(&self, now: Moment, has_peer_returned: bool) -> bool {
+    pub(crate) fn may_date_earlier(&self, now: SteadyTime, has_peer_returned: bool) -> bool {
         self.vote == Vote::Verified && (now >= self.set_back_until || has_peer_returned)
     }
 
@@ -256,5 +257,5 @@ impl Discipline {
 }
 
 fn agree(one_us: i64, other_us: i64) -> bool {
-    one_us.abs_diff(other_us) <= AGREEMENT_US.unsigned_abs()
+    Duration::from_micros(one_us.abs_diff(other_us)) <= AGREEMENT
 }

@@ -3,8 +3,8 @@
 
 use chat_protocol::Ts;
 
-use super::AGREEMENT_US;
-use super::steps::{ClockRecord, RECORD_AGE_MAX_US};
+use super::AGREEMENT;
+use super::steps::{ClockRecord, RECORD_AGE_MAX};
 
 /// Only the node's own time raises it, and never a date from another node.
 #[derive(Clone, Copy, Debug, Default)]
@@ -20,13 +20,14 @@ pub(super) struct Floor {
 impl Floor {
     pub(super) fn after_restart(record: ClockRecord, last_written: Ts) -> Floor {
         // A jump forward that nobody has confirmed may have been corrected since. It counts only if an event has its date.
-        let mut time = Ts(record.time.0 - record.steps.sum_us.max(0)).max(record.floor);
+        let unconfirmed_us = record.steps.sum_us.max(0);
+        let mut time = record.time.shifted(-unconfirmed_us).max(record.floor);
         // The record is saved only now and then, so the last event may be a little later.
         let latest = record.time.max(record.floor);
-        if last_written.0 <= latest.0.saturating_add(RECORD_AGE_MAX_US) {
+        if last_written <= latest + RECORD_AGE_MAX {
             time = time.max(last_written);
         }
-        let was_verified = record.verified.0 + AGREEMENT_US >= latest.0;
+        let was_verified = record.verified + AGREEMENT >= latest;
         Floor {
             time,
             verified: if was_verified { time } else { record.verified },
@@ -50,10 +51,12 @@ impl Floor {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use super::*;
 
     const NOW: Ts = Ts(1_800_000_000_000_000);
-    const NEXT_YEAR: Ts = Ts(NOW.0 + 31_000_000_000_000);
+    const NEXT_YEAR: Ts = Ts(1_831_000_000_000_000);
 
     fn record_at(time: Ts) -> ClockRecord {
         ClockRecord {
@@ -66,14 +69,16 @@ mod tests {
     fn an_event_that_has_followed_another_nodes_future_date_does_not_raise_it() {
         let mut floor = Floor::after_restart(record_at(NOW), NEXT_YEAR);
         assert_eq!(floor.time, NOW);
-        floor.follow(Ts(NOW.0 + 5), NEXT_YEAR);
-        assert_eq!(floor.time, Ts(NOW.0 + 5));
+        floor.follow(NOW.shifted(5), NEXT_YEAR);
+        assert_eq!(floor.time, NOW.shifted(5));
     }
 
     #[test]
     fn an_unconfirmed_jump_raises_it_only_if_an_event_has_that_date() {
         let mut record = record_at(NEXT_YEAR);
-        record.steps.advance(0, NEXT_YEAR.0 - NOW.0);
+        record
+            .steps
+            .advance(Duration::ZERO, NEXT_YEAR.offset_us(NOW));
         for last_written in [NOW, NEXT_YEAR] {
             assert_eq!(
                 Floor::after_restart(record, last_written).time,

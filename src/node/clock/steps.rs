@@ -1,24 +1,27 @@
 //! Remembers the steps of the node's time that nobody has confirmed. It reads no clock.
 
+use std::time::Duration;
+
 use chat_protocol::Ts;
+use chat_protocol::time::{DAY, HOUR, MINUTE, days, micros};
 use serde::{Deserialize, Serialize};
 
-use super::AGREEMENT_US;
+use super::AGREEMENT;
 
 /// Smaller steps are only logged. A paused virtual machine makes them.
-pub(super) const HOUR_US: i64 = 3_600_000_000;
+pub(super) const HARMLESS_STEP_MAX: Duration = HOUR;
 
 /// How long the operator has to notice a wrong step, and take it back.
-const PAUSE_US: i64 = 24 * HOUR_US;
+const PAUSE: Duration = DAY;
 
 /// A greater step needs a confirmation.
-const WEEK_US: i64 = 7 * PAUSE_US;
+const WEEK: Duration = days(7);
 
-/// The saved time is at most this many microseconds old. After a restart, the rest counts as downtime.
-const SAVED_EVERY_US: i64 = 600_000_000;
+/// The saved time is at most this old. After a restart, the rest counts as downtime.
+const SAVED_EVERY: Duration = Duration::from_mins(10);
 
 /// The same, with a minute for the saving.
-pub(super) const RECORD_AGE_MAX_US: i64 = SAVED_EVERY_US + 60_000_000;
+pub(super) const RECORD_AGE_MAX: Duration = SAVED_EVERY.saturating_add(MINUTE);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Steps {
@@ -42,8 +45,10 @@ pub(crate) struct ClockRecord {
 impl ClockRecord {
     /// Returns whether this record has to replace the saved one.
     pub(crate) fn outdates(&self, saved: &ClockRecord) -> bool {
-        let has_moved =
-            |new: Ts, old: Ts| !(0..=SAVED_EVERY_US).contains(&(new.0 - old.0 + AGREEMENT_US));
+        let has_moved = |new: Ts, old: Ts| {
+            let earliest = old - AGREEMENT;
+            !(earliest..=earliest + SAVED_EVERY).contains(&new)
+        };
         self.steps.sum_us != saved.steps.sum_us
             || has_moved(self.time, saved.time)
             || has_moved(self.floor, saved.floor)
@@ -51,11 +56,10 @@ impl ClockRecord {
     }
 
     pub(super) fn shifted(self, by_us: i64) -> ClockRecord {
-        let shift = |time: Ts| Ts(time.0 + by_us);
         ClockRecord {
-            time: shift(self.time),
-            floor: shift(self.floor),
-            verified: shift(self.verified),
+            time: self.time.shifted(by_us),
+            floor: self.floor.shifted(by_us),
+            verified: self.verified.shifted(by_us),
             ..self
         }
     }
@@ -69,27 +73,29 @@ impl Steps {
         }: ClockRecord,
         now: Ts,
     ) -> Steps {
-        match now.0.saturating_sub(time.0) {
-            downtime_us @ 0..=WEEK_US => steps.advance(downtime_us, 0),
-            step_us => steps.advance(0, step_us),
+        match now.checked_since(time) {
+            Some(downtime) if downtime <= WEEK => steps.advance(downtime, 0),
+            _ => steps.advance(Duration::ZERO, now.offset_us(time)),
         }
         steps
     }
 
-    pub(super) fn advance(&mut self, passed_us: i64, step_us: i64) {
+    pub(super) fn advance(&mut self, passed: Duration, step_us: i64) {
         self.sum_us = self.sum_us.saturating_add(step_us);
-        self.pause_left_us = if step_us.saturating_abs() > HOUR_US {
-            PAUSE_US
+        self.pause_left_us = if step_us.saturating_abs() > micros(HARMLESS_STEP_MAX) {
+            micros(PAUSE)
         } else {
-            self.pause_left_us.saturating_sub(passed_us).max(0)
+            self.pause_left_us.saturating_sub(micros(passed)).max(0)
         };
-        if self.sum_us.saturating_abs() <= HOUR_US || self.pause_left_us() == Some(0) {
+        if self.sum_us.saturating_abs() <= micros(HARMLESS_STEP_MAX)
+            || self.pause_left_us() == Some(0)
+        {
             *self = Steps::default();
         }
     }
 
     /// Returns `None` if only a confirmation ends the pause.
     pub(super) fn pause_left_us(&self) -> Option<i64> {
-        (self.sum_us <= WEEK_US).then_some(self.pause_left_us)
+        (self.sum_us <= micros(WEEK)).then_some(self.pause_left_us)
     }
 }

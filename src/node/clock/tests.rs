@@ -1,35 +1,44 @@
 //! Tests how the time follows the clocks of this machine and of the other nodes.
 
+use chat_protocol::time::DAY;
+
 use super::*;
 
 const SECOND: Duration = Duration::from_secs(1);
-const DAY: Duration = Duration::from_secs(24 * 3600);
+
+fn hours_us(hours: i64) -> i64 {
+    hours * micros(HOUR)
+}
+
+fn second(number: u32) -> SteadyTime {
+    SteadyTime::after_start(number * SECOND)
+}
 
 #[test]
 fn slewing_is_limited_to_500_parts_per_million() {
     let mut time = Discipline::default();
-    time.slew_towards(SECOND, 24 * HOUR_US);
+    time.slew_towards(second(1), hours_us(24));
     assert_eq!(time.slewed_us(), 500);
-    time.slew_towards(SECOND * 3, -24 * HOUR_US);
+    time.slew_towards(second(3), hours_us(-24));
     assert_eq!(time.slewed_us(), 500 - 1000);
     // In the 97 seconds since the last call, the node's time may be adjusted by up to 48,500 µs. The wall clock is
     // only 500 µs ahead, so the node's time catches up with it.
-    time.slew_towards(SECOND * 100, 500);
+    time.slew_towards(second(100), 500);
     assert_eq!(time.slewed_us(), 0);
 }
 
 #[test]
 fn one_wrong_clock_of_three_is_corrected_and_corrects_nobody() {
-    for wrong in [-HOUR_US, 24 * HOUR_US] {
+    for wrong in [hours_us(-1), hours_us(24)] {
         let mut good = Discipline::default();
-        good.record_offset(SECOND, "n2", 300);
-        good.record_offset(SECOND, "n3", wrong);
-        good.correct(SECOND);
+        good.record_offset(second(1), "n2", 300);
+        good.record_offset(second(1), "n3", wrong);
+        good.correct(second(1));
         assert!((0..=300).contains(&good.correction_us()), "{good:?}");
         let mut bad = Discipline::default();
-        bad.record_offset(SECOND, "n1", -wrong);
-        bad.record_offset(SECOND, "n2", -wrong + 300);
-        bad.correct(SECOND);
+        bad.record_offset(second(1), "n1", -wrong);
+        bad.record_offset(second(1), "n2", -wrong + 300);
+        bad.correct(second(1));
         assert!(
             (0..=300).contains(&(bad.correction_us() + wrong)),
             "{bad:?}"
@@ -40,24 +49,24 @@ fn one_wrong_clock_of_three_is_corrected_and_corrects_nobody() {
 #[test]
 fn the_clock_of_an_absent_node_counts_for_a_day() {
     let mut time = Discipline::default();
-    time.record_offset(SECOND, "n2", -HOUR_US);
-    time.record_offset(SECOND, "n3", -HOUR_US);
-    time.correct(SECOND + DAY - SECOND);
-    assert_eq!(time.correction_us(), -HOUR_US);
-    time.correct(SECOND + DAY);
+    time.record_offset(second(1), "n2", hours_us(-1));
+    time.record_offset(second(1), "n3", hours_us(-1));
+    time.correct(second(0) + DAY);
+    assert_eq!(time.correction_us(), hours_us(-1));
+    time.correct(second(1) + DAY);
     assert_eq!((time.correction_us(), time.clock_count()), (0, 1));
 }
 
 #[test]
 fn a_wrong_machine_clock_raises_an_alarm_once_other_nodes_disagree() {
-    let clock = NodeClock::start_wrong(HOUR_US);
+    let clock = NodeClock::start_wrong(hours_us(1));
     clock.keep();
     assert_eq!((clock.clock_count(), clock.machine_alarm()), (1, None));
-    clock.record_offset("n2", -HOUR_US);
-    clock.record_offset("n3", -HOUR_US);
+    clock.record_offset("n2", hours_us(-1));
+    clock.record_offset("n3", hours_us(-1));
     clock.keep();
     assert_eq!(clock.clock_count(), 3);
-    assert!((clock.now().0 - wall_us()).abs() < 1_000_000);
+    assert!(clock.now().abs_diff(wall()) < SECOND);
     assert_eq!(
         clock.machine_alarm().map(|alarm| alarm.text).as_deref(),
         Some("this machine's clock is 3600.0 s ahead of the node's time: correct it")
@@ -68,7 +77,7 @@ fn a_wrong_machine_clock_raises_an_alarm_once_other_nodes_disagree() {
 #[derive(Default)]
 struct Scene {
     time: Discipline,
-    now: Duration,
+    now: SteadyTime,
     /// The machines of the other nodes, if they do not have one each. `None` is this node's.
     machines: Option<[Option<&'static str>; 2]>,
 }
@@ -93,16 +102,16 @@ impl Scene {
         for _ in 0..seconds {
             self.now += SECOND;
             for ((name, machine), error) in names.into_iter().zip(machines).zip(peers) {
-                time.record_offset(self.now, name, error * HOUR_US - time.slewed_us());
+                time.record_offset(self.now, name, hours_us(*error) - time.slewed_us());
                 if let Some(machine) = machine {
                     time.record_machine(name, machine);
                 }
             }
-            time.follow(self.now, wall * HOUR_US - time.slewed_us());
+            time.follow(self.now, hours_us(wall) - time.slewed_us());
             time.correct(self.now);
         }
         let error_us = time.slewed_us() + time.correction_us();
-        let hours = (error_us as f64 / HOUR_US as f64).round() as i64;
+        let hours = (error_us as f64 / hours_us(1) as f64).round() as i64;
         (hours, time.is_trusted())
     }
 }
@@ -155,12 +164,12 @@ fn a_later_time_is_trusted_only_when_its_majority_is_known_to_be_of_several_mach
 #[test]
 fn steps_of_up_to_an_hour_pause_nothing() {
     let mut scene = Scene::default();
-    scene.time.follow(scene.now, HOUR_US);
-    scene.time.follow(SECOND * 30, HOUR_US);
-    scene.time.correct(SECOND * 30);
+    scene.time.follow(scene.now, hours_us(1));
+    scene.time.follow(second(30), hours_us(1));
+    scene.time.correct(second(30));
     assert_eq!(
         (scene.time.slewed_us(), scene.time.is_trusted()),
-        (HOUR_US, TRUSTED)
+        (hours_us(1), TRUSTED)
     );
 }
 
@@ -229,14 +238,14 @@ fn a_restart_confirms_nothing_and_a_downtime_of_up_to_a_week_needs_no_confirmati
     ] {
         let clock = NodeClock::start();
         let mut record = clock.record();
-        record.time.0 -= gap * HOUR_US;
-        record.steps.advance(0, step * HOUR_US);
+        record.time = record.time.shifted(-hours_us(gap));
+        record.steps.advance(Duration::ZERO, hours_us(step));
         clock.resume(record, Ts(0));
         clock.keep();
         assert_eq!(clock.trusted().is_some(), expected, "{step} h, {gap} h");
         let has_gone_back = step + gap < 0;
         assert_eq!(clock.alarms(Ts(0)).is_empty(), expected && !has_gone_back);
-        assert!(!clock.confirm(Ts(clock.now().0 - 2 * HOUR_US)));
+        assert!(!clock.confirm(clock.now() - 2 * HOUR));
         assert!(clock.confirm(clock.now()) && clock.trusted().is_some());
     }
 }
@@ -261,17 +270,17 @@ fn an_urgent_message_keeps_its_age_through_steps() {
     let clock = NodeClock::start();
     let id = MessageId::parse("k7q2m4zt5a3c.nonce123").unwrap();
     clock.prepare(Duration::ZERO, false);
-    let recorded = Ts(clock.now().0 - HOUR_US);
+    let recorded = clock.now() - HOUR;
     assert_eq!(clock.beginning_of(&id, recorded), recorded);
     for number in 0..2 * BEGINNINGS_MAX as i64 {
         let older = MessageId::parse(&format!("k7q2m4zt5a3c.{number}")).unwrap();
-        clock.beginning_of(&older, Ts(recorded.0 - 1 - number));
+        clock.beginning_of(&older, recorded.shifted(-1 - number));
     }
-    for error_us in [24 * HOUR_US, -24 * HOUR_US] {
+    for error_us in [hours_us(24), hours_us(-24)] {
         clock.set_error(error_us);
         clock.keep();
         let began = clock.beginning_of(&id, recorded);
-        assert_eq!((clock.now().0 - began.0) / HOUR_US, 1);
+        assert_eq!(clock.now().since(began).as_secs() / HOUR.as_secs(), 1);
         assert_eq!(clock.trusted().is_none(), error_us > 0);
     }
 }
@@ -281,10 +290,10 @@ fn a_majority_of_slow_clocks_takes_the_dates_back_only_to_the_last_verified_time
     for (verified_hours_ago, keeps_floor) in [(1, true), (48, false)] {
         let clock = NodeClock::start();
         let mut record = clock.record();
-        record.verified = Ts(record.time.0 - verified_hours_ago * HOUR_US);
+        record.verified = record.time - verified_hours_ago * HOUR;
         clock.resume(record, Ts(0));
         for node in ["n2", "n3"] {
-            clock.record_offset(node, -24 * HOUR_US);
+            clock.record_offset(node, hours_us(-24));
         }
         for _ in 0..2 {
             clock.keep();

@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use chat_protocol::health::{Alarm, AlarmKind};
+use chat_protocol::time::{SteadyTime, micros};
 
 use super::known_nodes::KnownNodes;
-use crate::cluster::replication::Moment;
 
-/// Difference between two nodes' clocks that raises an alarm, in microseconds.
-pub(super) const CLOCK_OFFSET_ALARM_US: i64 = crate::clock::AGREEMENT_US;
+/// Difference between two nodes' clocks that raises an alarm.
+pub(super) const CLOCK_OFFSET_ALARM: Duration = crate::clock::AGREEMENT;
 
 /// Refused connections per minute that raise an alarm. A node that keeps dialing with a wrong secret exceeds this rate;
 /// a node that only restarts does not.
@@ -25,12 +25,12 @@ pub(super) struct RefusalRate {
     pub(super) total: u64,
     /// The value of `total` when this minute began.
     total_before: u64,
-    began: Moment,
+    began: SteadyTime,
     last_minute: u64,
 }
 
 impl RefusalRate {
-    pub(super) fn refresh(&mut self, now: Moment) {
+    pub(super) fn refresh(&mut self, now: SteadyTime) {
         const MINUTE: Duration = Duration::from_secs(60);
         if now >= self.began + MINUTE {
             self.last_minute = self.total - self.total_before;
@@ -78,7 +78,7 @@ impl KnownNodes {
             let offset_us = known.figures().clock_offset_us;
             // A node whose own clock is outvoted must not blame the others.
             let offset_us = offset_us.saturating_sub(self.majority_offset_us);
-            if known.is_clock_known() && offset_us.abs() > CLOCK_OFFSET_ALARM_US {
+            if known.is_clock_known() && offset_us.saturating_abs() > micros(CLOCK_OFFSET_ALARM) {
                 let side = if offset_us > 0 { "ahead of" } else { "behind" };
                 let seconds = offset_us.unsigned_abs() as f64 / 1e6;
                 let text = format!("the clock of {name} is {seconds:.1} s {side} this node's");

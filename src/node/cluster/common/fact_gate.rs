@@ -8,8 +8,7 @@ use std::time::Duration;
 
 use chat_protocol::VersionVector;
 use chat_protocol::peer::PeerFrame;
-
-use crate::cluster::replication::Moment;
+use chat_protocol::time::SteadyTime;
 
 /// Longest time for which a peer's events wait for the peer's account facts. After this time, the node handles the
 /// events anyway, because people must be able to talk even if a peer cannot send its facts.
@@ -33,11 +32,11 @@ struct MissingFacts {
     /// The version vector of the peer's account facts.
     theirs: Arc<VersionVector>,
     /// At this time, the waiting frames pass even if this node still lacks facts of the peer.
-    until: Moment,
+    until: SteadyTime,
 }
 
 impl MissingFacts {
-    fn are_missing(&self, now: Moment, held: &VersionVector) -> bool {
+    fn are_missing(&self, now: SteadyTime, held: &VersionVector) -> bool {
         now < self.until && !held.includes(&self.theirs)
     }
 }
@@ -45,7 +44,7 @@ impl MissingFacts {
 impl FactGate {
     /// Handles a peer's announcement of the account facts that it has. If this node lacks some of them, the peer's
     /// events wait from now on. `held` is the version vector of this node's facts.
-    pub fn announce(&mut self, now: Moment, held: &VersionVector, theirs: &VersionVector) {
+    pub fn announce(&mut self, now: SteadyTime, held: &VersionVector, theirs: &VersionVector) {
         if held.includes(theirs) {
             self.missing = None;
             self.has_given_up = false;
@@ -81,7 +80,7 @@ impl FactGate {
     }
 
     /// Returns the held-back frames whose account facts have arrived, or whose timeout has expired.
-    pub fn release(&mut self, now: Moment, held: &VersionVector) -> Vec<PeerFrame> {
+    pub fn release(&mut self, now: SteadyTime, held: &VersionVector) -> Vec<PeerFrame> {
         let is_missing = |missing: &MissingFacts| missing.are_missing(now, held);
         let mut released = Vec::new();
         while let Some((frame, missing)) = self.waiting.pop_front() {
@@ -140,7 +139,7 @@ mod tests {
 
     use super::*;
 
-    const START: Moment = Duration::ZERO;
+    const START: SteadyTime = SteadyTime::START;
 
     fn facts(count: u64) -> VersionVector {
         [(Origin::parse("n1-a").unwrap(), count)]

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use chat_protocol::stats::NodeFigures;
+use chat_protocol::time::SteadyTime;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
-use crate::cluster::replication::Moment;
 use crate::replicator::Later;
 
 /// Longest time to wait for the statistics of other nodes.
@@ -46,12 +46,12 @@ pub fn collect_figures(
 #[derive(Debug, Default)]
 pub struct FigureRequests {
     next: u64,
-    open: BTreeMap<u64, (mpsc::Sender<NodeFigures>, Moment)>,
+    open: BTreeMap<u64, (mpsc::Sender<NodeFigures>, SteadyTime)>,
 }
 
 impl FigureRequests {
     /// Registers a request whose response goes to `reply`, and returns its id; `None` if too many requests are open.
-    pub fn open(&mut self, now: Moment, reply: &mpsc::Sender<NodeFigures>) -> Option<u64> {
+    pub fn open(&mut self, now: SteadyTime, reply: &mpsc::Sender<NodeFigures>) -> Option<u64> {
         if self.open.len() >= REQUESTS_MAX {
             return None;
         }
@@ -70,7 +70,7 @@ impl FigureRequests {
         }
     }
 
-    pub fn expire(&mut self, now: Moment) {
+    pub fn expire(&mut self, now: SteadyTime) {
         self.open.retain(|_, (_, until)| now < *until);
     }
 }

@@ -11,6 +11,7 @@ use chat_protocol::accounts::UnconfirmedNode;
 use chat_protocol::peer::{Hello, Piece};
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::stats::{NodeInfo, PeerFigures};
+use chat_protocol::time::SteadyTime;
 use chat_protocol::version::Version;
 use chat_protocol::{Origin, Ts, VersionVector};
 use tokio::sync::Notify;
@@ -18,7 +19,7 @@ use tokio::sync::Notify;
 use super::alarms::RefusalRate;
 use super::seen_nodes::SeenNodes;
 use crate::cluster::links::PingStats;
-use crate::cluster::replication::{LinkId, Moment};
+use crate::cluster::replication::LinkId;
 
 /// If this node has had no link to another node for this long, it no longer lists that node.
 const FORGOTTEN_AFTER: Duration = Duration::from_secs(60 * 60);
@@ -37,7 +38,7 @@ pub struct KnownNodes {
     pub(super) diverged: BTreeSet<(String, Origin)>,
     /// Duplicate node names for which this node has already logged a warning.
     pub(super) reported_names: BTreeSet<String>,
-    pub(super) now: Moment,
+    pub(super) now: SteadyTime,
     /// All nodes to which this node had a link in the last 30 days.
     pub seen: SeenNodes,
     /// The nodes that were forgotten since the known nodes were last saved. Their addresses are no longer to be dialed.
@@ -59,7 +60,7 @@ pub(super) struct KnownNode {
     lag_events: u64,
     queued: u32,
     /// The time at which the last link to the peer ended. An hour later, this entry is removed.
-    lost_at: Moment,
+    lost_at: SteadyTime,
     /// The account facts that the node has, according to its last `Beat` frame; `None` before the first one.
     facts: Option<VersionVector>,
     /// The URL of the web app that the peer's web bridges serve, according to the peer's last `Beat` frame.
@@ -87,7 +88,7 @@ impl KnownNodes {
             leaving: false,
             lag_events: 0,
             queued: 0,
-            lost_at: Moment::ZERO,
+            lost_at: SteadyTime::START,
             facts: None,
             public_url: None,
         });
@@ -111,7 +112,7 @@ impl KnownNodes {
     }
 
     /// Removes a link; returns whether it was the last link to that peer.
-    pub fn link_down(&mut self, now: Moment, link: LinkId, origin: &Origin) -> bool {
+    pub fn link_down(&mut self, now: SteadyTime, link: LinkId, origin: &Origin) -> bool {
         let Some(known) = self.nodes.get_mut(origin) else {
             return false;
         };
@@ -135,7 +136,7 @@ impl KnownNodes {
     }
 
     /// Updates the statistics, and removes the nodes that have had no link for an hour.
-    pub fn refresh(&mut self, now: Moment, lag: impl Fn(LinkId) -> Option<u64>) {
+    pub fn refresh(&mut self, now: SteadyTime, lag: impl Fn(LinkId) -> Option<u64>) {
         self.now = now;
         self.refusal_rate.refresh(now);
         self.nodes
@@ -237,13 +238,13 @@ impl KnownNodes {
         let missing = nodes.into_iter().filter(|(name, _)| !confirmed(name));
         let lost = |name: &str| {
             let known = self.named(name).next()?;
-            Some(self.now.saturating_sub(known.lost_at).as_secs())
+            Some(self.now.since(known.lost_at).as_secs())
         };
         let unconfirmed = missing.map(|(name, seen)| {
             // `down_s` is the number of seconds since the last link to the peer ended. The exact time is unknown if the
             // link ended over an hour ago or before this node started. In that case, `down_s` is calculated from the
             // saved time `seen`, and can be an hour too high.
-            let saved = || u64::try_from((now.0 - seen.0) / 1_000_000).unwrap_or(0);
+            let saved = || now.since(seen).as_secs();
             let down_s = if self.named(name).any(KnownNode::is_linked) {
                 0
             } else {
@@ -305,7 +306,7 @@ impl KnownNodes {
             address: known.hello.client_address.clone(),
             up: known.is_linked(),
             rtt_us: None,
-            down_s: (!known.is_linked()).then(|| self.now.saturating_sub(known.lost_at).as_secs()),
+            down_s: (!known.is_linked()).then(|| self.now.since(known.lost_at).as_secs()),
         };
         self.listed().map(info).collect()
     }

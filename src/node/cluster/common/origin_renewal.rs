@@ -74,7 +74,7 @@ impl OriginRenewal {
         lock(&self.nodes).majority_offset_us = clock.adjustment_us() - clock.own_adjustment_us();
         let last_written = self.node.last_written();
         if clock.needs_new_log(last_written) && self.begin() {
-            let ahead_us = last_written.0 - clock.now().0;
+            let ahead_us = last_written.offset_us(clock.now());
             tracing::warn!(
                 ahead_us,
                 "the node's newest messages are dated in the future"

@@ -3,8 +3,10 @@
 use std::collections::BTreeMap;
 use std::io;
 use std::path::Path;
+use std::time::Duration;
 
 use chat_protocol::Ts;
+use chat_protocol::time::days;
 use serde::{Deserialize, Serialize};
 
 use super::json_file::{read_file, write_file};
@@ -12,11 +14,11 @@ use super::json_file::{read_file, write_file};
 /// The name, in the data folder, of the file that lists the nodes of the last 30 days.
 const FILE_NAME: &str = "nodes.json";
 
-/// A node counts as part of the cluster for this many microseconds after its last link.
-const REMEMBERED_US: i64 = 30 * 24 * 3600 * 1_000_000;
+/// A node counts as part of the cluster for this long after its last link.
+const REMEMBERED: Duration = days(30);
 
-/// Interval at which the saved time `seen` of a linked node is updated, in microseconds.
-const SAVED_EVERY_US: i64 = 3600 * 1_000_000;
+/// Interval at which the saved time `seen` of a linked node is updated.
+const SAVED_EVERY: Duration = Duration::from_hours(1);
 
 /// A shorter list keeps its old nodes, so that they count again when a clock that was ahead is corrected.
 const PRUNED_ABOVE: usize = 64;
@@ -64,11 +66,9 @@ impl SeenNodes {
     /// Records that there is a link to a node. Returns whether the file should be written again.
     pub fn add(&mut self, name: &str, now: Ts) -> bool {
         if self.0.len() > PRUNED_ABOVE {
-            self.0
-                .retain(|_, node| now.0 - node.seen.0 <= REMEMBERED_US);
+            self.0.retain(|_, node| now.since(node.seen) <= REMEMBERED);
         }
-        let is_recent =
-            |known: &SeenNode| known.facts && (now.0 - known.seen.0).abs() < SAVED_EVERY_US;
+        let is_recent = |known: &SeenNode| known.facts && now.abs_diff(known.seen) < SAVED_EVERY;
         if self.0.get(name).is_some_and(is_recent) {
             return false;
         }
@@ -91,7 +91,7 @@ impl SeenNodes {
     /// hour too early.
     pub fn recent(&self, now: Ts) -> impl Iterator<Item = (&str, Ts)> {
         let nodes = self.0.iter();
-        let recent = nodes.filter(move |(_, node)| now.0 - node.seen.0 <= REMEMBERED_US);
+        let recent = nodes.filter(move |(_, node)| now.since(node.seen) <= REMEMBERED);
         recent.map(|(name, node)| (name.as_str(), node.seen))
     }
 }
@@ -100,22 +100,24 @@ impl SeenNodes {
 mod tests {
     use super::*;
 
-    const DAY: i64 = 24 * 3600 * 1_000_000;
+    fn day(number: u32) -> Ts {
+        Ts(0) + days(number)
+    }
 
     #[test]
     fn a_node_counts_for_30_days_after_its_last_link() {
         let folder = tempfile::tempdir().unwrap();
         let saved = ["n2", "n3"].map(str::to_owned);
         let mut seen = SeenNodes::load(folder.path(), Ts(0), saved.into_iter());
-        assert!(seen.add("n2", Ts(DAY)));
-        assert!(!seen.add("n2", Ts(DAY + 1)));
-        assert_eq!(seen.recent(Ts(30 * DAY)).count(), 2);
+        assert!(seen.add("n2", day(1)));
+        assert!(!seen.add("n2", day(1).just_after()));
+        assert_eq!(seen.recent(day(30)).count(), 2);
         seen.save(folder.path()).unwrap();
         let again = SeenNodes::load(folder.path(), Ts(0), std::iter::empty());
         assert_eq!(again, seen);
         assert_eq!(
-            Vec::from_iter(again.recent(Ts(30 * DAY + 1))),
-            [("n2", Ts(DAY))]
+            Vec::from_iter(again.recent(day(30).just_after())),
+            [("n2", day(1))]
         );
     }
 }

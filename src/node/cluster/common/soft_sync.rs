@@ -9,9 +9,9 @@ use std::time::Duration;
 use chat_protocol::Origin;
 use chat_protocol::peer::PeerFrame;
 use chat_protocol::soft::SoftPage;
+use chat_protocol::time::SteadyTime;
 use tokio::sync::Mutex;
 
-use crate::cluster::replication::Moment;
 use crate::replicator::{Announcement, NodeHandle};
 
 /// Time between two `Beat` frames when nothing changes. A `Beat` frame tells the peers the latest revisions of this
@@ -79,7 +79,7 @@ struct NodeProgress {
     complete_rev: u64,
     /// Whether the peer has announced its revision on the present link.
     has_announced: bool,
-    request_expires: Option<Moment>,
+    request_expires: Option<SteadyTime>,
     gathered: Arc<Mutex<SoftPage>>,
 }
 
@@ -108,7 +108,7 @@ impl SoftProgress {
     /// reported them. Call it before [`SoftProgress::next_request`], with the same revision.
     pub(crate) fn continue_after_reboot(
         &mut self,
-        now: Moment,
+        now: SteadyTime,
         node: &Origin,
         rev: u64,
         former: Option<Vec<(Origin, u64)>>,
@@ -150,7 +150,7 @@ impl SoftProgress {
 
     /// Handles a peer's announcement that its soft rows have reached revision `rev`. Returns the revision after which
     /// to request rows. Returns `None` if this node has all rows, or if an earlier request is still open.
-    pub fn next_request(&mut self, now: Moment, node: &Origin, rev: u64) -> Option<u64> {
+    pub fn next_request(&mut self, now: SteadyTime, node: &Origin, rev: u64) -> Option<u64> {
         let progress = self.nodes.entry(node.clone()).or_default();
         // A revision below the stored one shows that the node has lost soft rows without getting a new origin.
         if !std::mem::replace(&mut progress.has_announced, true) && rev < progress.stored_rev {
@@ -173,7 +173,7 @@ impl SoftProgress {
     /// (`more`), returns the revision after which to request them.
     pub fn rows_stored(
         &mut self,
-        now: Moment,
+        now: SteadyTime,
         node: &Origin,
         taken: u64,
         more: bool,
@@ -200,13 +200,13 @@ impl SoftProgress {
 /// Decides when to send the next `Beat` frame, which tells the peers what has changed on this node.
 #[derive(Debug, Default)]
 pub struct BeatTimer {
-    last: Moment,
+    last: SteadyTime,
 }
 
 impl BeatTimer {
     /// Returns whether to send a `Beat` frame to the peers now. The frame is due sooner if `changed` is true, which
     /// means that rows other than read markers have changed.
-    pub fn take_due(&mut self, now: Moment, changed: bool) -> bool {
+    pub fn take_due(&mut self, now: SteadyTime, changed: bool) -> bool {
         let pause = if changed {
             BEAT_INTERVAL_MIN
         } else {
@@ -224,30 +224,32 @@ impl BeatTimer {
 mod tests {
     use super::*;
 
-    const SECOND: Duration = Duration::from_secs(1);
+    fn second(number: u64) -> SteadyTime {
+        SteadyTime::after_start(Duration::from_secs(number))
+    }
 
     #[test]
     fn soft_state_is_requested_in_pages_from_the_last_stored_row() {
         let mut soft = SoftProgress::default();
         let node = Origin::parse("n2-0000").unwrap();
-        assert_eq!(soft.next_request(SECOND, &node, 0), None);
-        assert_eq!(soft.next_request(SECOND, &node, 7), Some(0));
+        assert_eq!(soft.next_request(second(1), &node, 0), None);
+        assert_eq!(soft.next_request(second(1), &node, 7), Some(0));
         assert_eq!(
-            soft.next_request(SECOND * 2, &node, 9),
+            soft.next_request(second(2), &node, 9),
             None,
             "asked already"
         );
-        assert_eq!(soft.rows_stored(SECOND * 2, &node, 5, true), Some(5));
-        assert_eq!(soft.next_request(SECOND * 3, &node, 9), None);
-        assert_eq!(soft.rows_stored(SECOND * 3, &node, 9, false), None);
-        assert_eq!(soft.next_request(SECOND * 3, &node, 9), None, "nothing new");
-        assert_eq!(soft.next_request(SECOND * 3, &node, 10), Some(9));
+        assert_eq!(soft.rows_stored(second(2), &node, 5, true), Some(5));
+        assert_eq!(soft.next_request(second(3), &node, 9), None);
+        assert_eq!(soft.rows_stored(second(3), &node, 9, false), None);
+        assert_eq!(soft.next_request(second(3), &node, 9), None, "nothing new");
+        assert_eq!(soft.next_request(second(3), &node, 10), Some(9));
         assert_eq!(
-            soft.next_request(SECOND * 3 + REQUEST_TIMEOUT, &node, 10),
+            soft.next_request(second(3) + REQUEST_TIMEOUT, &node, 10),
             Some(9)
         );
         soft.link_lost(&node);
-        assert_eq!(soft.next_request(SECOND * 9, &node, 10), Some(9));
+        assert_eq!(soft.next_request(second(9), &node, 10), Some(9));
     }
 
     #[test]
@@ -255,16 +257,16 @@ mod tests {
         let node = Origin::parse("n2-0000").unwrap();
         for (announced, requested) in [(900, None), (950, Some(900)), (899, Some(0))] {
             let mut soft = SoftProgress::new(vec![(node.clone(), 900)]);
-            assert_eq!(soft.next_request(SECOND, &node, announced), requested);
+            assert_eq!(soft.next_request(second(1), &node, announced), requested);
         }
     }
 
     #[test]
     fn a_heartbeat_is_sent_every_two_seconds_and_sooner_after_a_change() {
         let mut beats = BeatTimer::default();
-        assert!(!beats.take_due(SECOND, false) && beats.take_due(SECOND * 2, false));
-        assert!(!beats.take_due(SECOND * 2 + BEAT_INTERVAL_MIN / 2, true));
-        assert!(beats.take_due(SECOND * 2 + BEAT_INTERVAL_MIN, true));
+        assert!(!beats.take_due(second(1), false) && beats.take_due(second(2), false));
+        assert!(!beats.take_due(second(2) + BEAT_INTERVAL_MIN / 2, true));
+        assert!(beats.take_due(second(2) + BEAT_INTERVAL_MIN, true));
     }
 
     #[test]
@@ -273,15 +275,15 @@ mod tests {
         // The second disk was restored from an earlier state.
         for (found_at_start, since) in [(5010, 5000), (3000, 3000)] {
             let mut soft = SoftProgress::default();
-            soft.rows_stored(SECOND, &old, 5000, false);
-            soft.rows_stored(SECOND, &old, 5005, true);
+            soft.rows_stored(second(1), &old, 5000, false);
+            soft.rows_stored(second(1), &old, 5005, true);
             soft.continue_after_reboot(
-                SECOND,
+                second(1),
                 &new,
                 6000,
                 Some(vec![(old.clone(), found_at_start)]),
             );
-            assert_eq!(soft.next_request(SECOND, &new, 6000), Some(since));
+            assert_eq!(soft.next_request(second(1), &new, 6000), Some(since));
         }
     }
 
@@ -289,7 +291,7 @@ mod tests {
     fn a_rebooted_node_that_reports_no_former_origin_is_asked_for_all_rows_after_a_moment() {
         let [old, new] = ["n2-old", "n2-new"].map(|it| Origin::parse(it).unwrap());
         let mut soft = SoftProgress::new(vec![(old, 5000)]);
-        for (now, since) in [(SECOND, None), (SECOND + BEAT_INTERVAL, Some(0))] {
+        for (now, since) in [(second(1), None), (second(1) + BEAT_INTERVAL, Some(0))] {
             soft.continue_after_reboot(now, &new, 6000, None);
             assert_eq!(soft.next_request(now, &new, 6000), since);
         }

@@ -8,6 +8,7 @@ use chat_common::lock::lock;
 use chat_protocol::Origin;
 use chat_protocol::peer::PeerFrame;
 use chat_protocol::soft::SoftPage;
+use chat_protocol::time::SteadyTime;
 
 use super::fact_sync;
 use super::soft_sync::{SOFT_ROWS_MAX, SoftProgress};
@@ -74,7 +75,7 @@ pub async fn store_soft_page(
     gathered.more = page.more || !is_taken;
     let next = if page.more && gathered.rows.len() < GATHERED_ROWS_MAX {
         lock(progress)
-            .rows_stored(started.elapsed(), peer, 0, true)
+            .rows_stored(SteadyTime::after_start(started.elapsed()), peer, 0, true)
             .max(Some(gathered.rev))
     } else {
         store_gathered(node, progress, started, peer, &mut gathered).await
@@ -116,7 +117,8 @@ async fn store_gathered(
         return None;
     }
     let SoftPage { rev, more, .. } = std::mem::take(gathered);
-    let next = lock(progress).rows_stored(started.elapsed(), peer, rev, more);
+    let next =
+        lock(progress).rows_stored(SteadyTime::after_start(started.elapsed()), peer, rev, more);
     node.soft_rows_stored(peer, lock(progress).stored_rev(peer));
     let unsaved = lock(progress).take_unsaved(peer);
     if let Some(rev) = unsaved {

@@ -2,11 +2,12 @@
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, OnceLock};
+use std::time::Duration;
 
 use chat_common::lock::lock;
 use chat_protocol::Ts;
 
-use crate::clock::{AGREEMENT_US, NodeClock};
+use crate::clock::{AGREEMENT, NodeClock};
 
 /// Number of pings to remember. The ping with the shortest round trip gives the best estimate of the other side's
 /// clock.
@@ -29,7 +30,7 @@ impl PingStats {
             sent,
             now,
             theirs,
-            self.1.get_or_init(|| Arc::clone(clock)).steady(),
+            self.1.get_or_init(|| Arc::clone(clock)).base(),
         );
     }
 
@@ -39,13 +40,14 @@ impl PingStats {
         let Some(rtt_us) = now.checked_sub(sent) else {
             return;
         };
-        let half = i64::try_from(rtt_us / 2).unwrap_or(i64::MAX);
-        let clock_offset_us = theirs.0.saturating_sub(ours.0.saturating_sub(half));
+        let half = Duration::from_micros(rtt_us / 2);
+        let clock_offset_us = theirs.offset_us(ours - half);
         let mut pings = lock(&self.0);
         // If the round trips cannot explain a difference, the other side's clock has made a step.
         pings.retain(|earlier| {
             let difference = earlier.clock_offset_us.abs_diff(clock_offset_us);
-            difference.saturating_sub(earlier.rtt_us.max(rtt_us)) <= AGREEMENT_US.unsigned_abs()
+            let unexplained_us = difference.saturating_sub(earlier.rtt_us.max(rtt_us));
+            Duration::from_micros(unexplained_us) <= AGREEMENT
         });
         if pings.len() == PINGS_KEPT {
             pings.pop_front();
@@ -72,7 +74,8 @@ impl PingStats {
 
 #[cfg(test)]
 mod tests {
-    use chat_protocol::time_units::HOUR_US;
+
+    use chat_protocol::time::{HOUR, micros};
 
     use super::*;
 
@@ -103,10 +106,11 @@ mod tests {
     fn a_step_of_either_clock_shows_at_once() {
         let pings = PingStats::default();
         let clock = Arc::new(NodeClock::start());
-        let hours = || (pings.clock_offset_us().unwrap() as f64 / HOUR_US as f64).round() as i64;
+        let hours =
+            || (pings.clock_offset_us().unwrap() as f64 / micros(HOUR) as f64).round() as i64;
         pings.measure(0, 100, clock.own(), &clock);
-        clock.prepare(std::time::Duration::ZERO, false);
-        clock.set_error(HOUR_US);
+        clock.prepare(Duration::ZERO, false);
+        clock.set_error(micros(HOUR));
         clock.keep();
         assert_eq!(hours(), -1);
         pings.measure(0, 900, clock.own(), &clock);

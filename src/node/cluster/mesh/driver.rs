@@ -14,6 +14,7 @@ use chat_common::spawn::SpawnBoxed;
 use chat_common::ticks;
 use chat_protocol::peer::{Hello, PeerFrame};
 use chat_protocol::stats::NodeFigures;
+use chat_protocol::time::SteadyTime;
 use chat_protocol::{Event, Origin};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
@@ -30,7 +31,7 @@ use crate::cluster::common::snapshot_parts::SnapshotParts;
 use crate::cluster::common::soft_sync::{BeatTimer, SoftProgress, beat};
 use crate::cluster::links::{LinkEvent, LinkOut, Links};
 use crate::cluster::replication::limits::COPIES_WAIT;
-use crate::cluster::replication::{Effect, LinkId, Moment, Replication};
+use crate::cluster::replication::{Effect, LinkId, Replication};
 use crate::replicator::direct_frames::DirectLink;
 use crate::replicator::{NodeHandle, PeerLink};
 use crate::store::Clock;
@@ -56,7 +57,7 @@ pub(super) struct Driver {
     acks: Arc<Acks>,
     /// Unanswered requests for how many nodes have stored an event, each with its deadline. A request is answered when
     /// enough nodes have the event, or at the deadline.
-    copies_requests: Vec<(Moment, CopiesRequest)>,
+    copies_requests: Vec<(SteadyTime, CopiesRequest)>,
     origin_renewal: OriginRenewal,
     /// The gate's format when the links were last checked against it.
     checked_format: u8,
@@ -145,7 +146,7 @@ impl Driver {
     ) {
         let mut next_tick = pin!(ticks::pause(Duration::ZERO));
         let mut leaves_by = None;
-        let mut quiet_from = QUIET_AFTER;
+        let mut quiet_from = SteadyTime::START + QUIET_AFTER;
         let wake = Arc::clone(&self.inputs.wake);
         loop {
             let is_work = tokio::select! {
@@ -198,11 +199,11 @@ impl Driver {
         }
     }
 
-    fn now(&self) -> Moment {
-        self.started.elapsed()
+    fn now(&self) -> SteadyTime {
+        SteadyTime::after_start(self.started.elapsed())
     }
 
-    fn tick_interval(&self, quiet_from: Moment) -> Duration {
+    fn tick_interval(&self, quiet_from: SteadyTime) -> Duration {
         if self.now() < quiet_from {
             TICK_INTERVAL
         } else if self.peers.is_empty() {
@@ -250,7 +251,7 @@ impl Driver {
 
     /// If the store has started a new event log for this node, tells the replication core and opens all links again,
     /// because peers identify this node by the name of its log.
-    fn sync_origin(&mut self, now: Moment) {
+    fn sync_origin(&mut self, now: SteadyTime) {
         let origin = self.node.origin();
         if origin == *self.core.origin() {
             return;
@@ -262,7 +263,7 @@ impl Driver {
     }
 
     /// Tells the replication core which events the store has now, if some commits were not reported to the core.
-    fn sync_missed_commits(&mut self, now: Moment) {
+    fn sync_missed_commits(&mut self, now: SteadyTime) {
         if self.inputs.commits_missed.swap(false, Ordering::SeqCst) {
             self.sync_origin(now);
             let held = self.node.held();
@@ -273,7 +274,7 @@ impl Driver {
 
     /// Answers how many nodes have stored an event. If more nodes are expected to store it soon, keeps the request and
     /// answers it later, by `until` at the latest.
-    fn answer_copies(&mut self, now: Moment, until: Moment, request: CopiesRequest) {
+    fn answer_copies(&mut self, now: SteadyTime, until: SteadyTime, request: CopiesRequest) {
         let (copies, more) = self.core.copies(&request.origin, request.seq);
         if more && now < until {
             self.copies_requests.push((until, request));
@@ -306,7 +307,7 @@ impl Driver {
         }
     }
 
-    fn link_up(&mut self, now: Moment, link: LinkId, hello: Hello, out: LinkOut) {
+    fn link_up(&mut self, now: SteadyTime, link: LinkId, hello: Hello, out: LinkOut) {
         let peer = LinkedPeer {
             _direct: self
                 .node
@@ -329,7 +330,7 @@ impl Driver {
         self.broadcast(&PeerFrame::Known { addresses });
     }
 
-    fn link_down(&mut self, now: Moment, link: LinkId) {
+    fn link_down(&mut self, now: SteadyTime, link: LinkId) {
         let Some(peer) = self.peers.remove(&link) else {
             return;
         };
@@ -404,7 +405,7 @@ impl Driver {
 
     fn request_figures(
         &mut self,
-        now: Moment,
+        now: SteadyTime,
         node: Option<&str>,
         reply: &mpsc::Sender<NodeFigures>,
     ) {
@@ -419,7 +420,7 @@ impl Driver {
         }
     }
 
-    pub(super) fn apply_effects(&mut self, now: Moment, effects: Vec<Effect>) {
+    pub(super) fn apply_effects(&mut self, now: SteadyTime, effects: Vec<Effect>) {
         if !effects.is_empty() {
             self.announce_new_facts();
         }

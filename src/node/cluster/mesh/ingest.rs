@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use chat_protocol::Event;
-use chat_protocol::limits::LATE_AFTER_US;
+use chat_protocol::limits::LATE_AFTER;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
@@ -66,5 +66,5 @@ fn is_old(node: &NodeHandle, events: &[Arc<Event>]) -> bool {
     let now = node.clock().now();
     events
         .last()
-        .is_some_and(|last| now.0 - last.ts.0 > LATE_AFTER_US)
+        .is_some_and(|last| now.since(last.ts) > LATE_AFTER)
 }

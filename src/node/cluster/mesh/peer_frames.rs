@@ -7,6 +7,7 @@ use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::peer::PeerFrame;
 use chat_protocol::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};
+use chat_protocol::time::SteadyTime;
 use chat_protocol::{Event, Origin};
 
 use super::driver::{Driver, LinkedPeer};
@@ -14,11 +15,11 @@ use super::input::MeshInput;
 use crate::cluster::common::fact_sync::{FACTS_READ, facts_frame};
 use crate::cluster::common::soft_sync::announcement;
 use crate::cluster::common::store_requests::{answer, store_soft_page};
-use crate::cluster::replication::{LinkId, Moment};
+use crate::cluster::replication::LinkId;
 use crate::replicator::{PeerLink, Typist};
 
 impl Driver {
-    pub(super) fn handle_frame(&mut self, now: Moment, link: LinkId, frame: PeerFrame) {
+    pub(super) fn handle_frame(&mut self, now: SteadyTime, link: LinkId, frame: PeerFrame) {
         let Some(peer) = self.peers.get_mut(&link) else {
             return;
         };
@@ -33,7 +34,7 @@ impl Driver {
 
     /// Processes a frame that [`handle_frame`](Driver::handle_frame) has let through. By now, this node has the account
     /// facts that the frame depends on, or the wait for them has timed out.
-    pub(super) fn process_frame(&mut self, now: Moment, link: LinkId, frame: PeerFrame) {
+    pub(super) fn process_frame(&mut self, now: SteadyTime, link: LinkId, frame: PeerFrame) {
         let Some(origin) = self.peers.get(&link).map(|peer| peer.origin.clone()) else {
             return;
         };
@@ -98,7 +99,7 @@ impl Driver {
         }
     }
 
-    fn handle_event_frame(&mut self, now: Moment, link: LinkId, frame: PeerFrame) {
+    fn handle_event_frame(&mut self, now: SteadyTime, link: LinkId, frame: PeerFrame) {
         if let PeerFrame::Range { events, .. } = &frame {
             self.count_merged(events);
         }
@@ -120,7 +121,7 @@ impl Driver {
 
     fn handle_beat(
         &mut self,
-        now: Moment,
+        now: SteadyTime,
         link: LinkId,
         origin: &Origin,
         place: PresencePlace,

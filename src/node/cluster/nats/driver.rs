@@ -18,6 +18,7 @@ use chat_protocol::peer::{Hello, PEER_PROTOCOL, PeerFrame};
 use chat_protocol::presence::PresenceChanges;
 use chat_protocol::soft::SoftRow;
 use chat_protocol::stats::NodeFigures;
+use chat_protocol::time::SteadyTime;
 use chat_protocol::version::Version;
 use chat_protocol::{Origin, Ts, VersionVector};
 use futures_util::StreamExt;
@@ -33,9 +34,9 @@ use crate::cluster::common::fact_gate::FactGate;
 use crate::cluster::common::figures::FigureRequests;
 use crate::cluster::common::soft_sync::{SoftProgress, beat};
 use crate::cluster::links::PingStats;
+use crate::cluster::replication::LinkId;
 use crate::cluster::replication::limits::PIECE_EVERY;
 use crate::cluster::replication::scrub::Scrub;
-use crate::cluster::replication::{LinkId, Moment};
 use crate::replicator::direct_frames::DirectLink;
 use crate::replicator::{PeerLink, Typist};
 use crate::store::Clock;
@@ -90,8 +91,8 @@ enum Delivery {
 struct PacketSender {
     broadcasts: Reassembly,
     direct: Reassembly,
-    heard_at: Moment,
-    greeting_asked_at: Option<Moment>,
+    heard_at: SteadyTime,
+    greeting_asked_at: Option<SteadyTime>,
     /// True if the node has asked for this one's greeting since the last link.
     has_asked: bool,
 }
@@ -101,7 +102,7 @@ struct NatsPeer {
     name: String,
     origin: Origin,
     pings: Arc<PingStats>,
-    pong_at: Moment,
+    pong_at: SteadyTime,
     fact_gate: FactGate,
     presence: PeerPresence,
     _direct: DirectLink,
@@ -119,15 +120,15 @@ pub struct NatsDriver {
     announced_origin: Origin,
     announced_events: VersionVector,
     announced_facts: u64,
-    heartbeat_due: Moment,
+    heartbeat_due: SteadyTime,
     /// This node's changed soft rows. They are broadcast together, at the first tick from `soft_rows_due` on.
     soft_rows: Vec<SoftRow>,
-    soft_rows_due: Moment,
+    soft_rows_due: SteadyTime,
     /// True if soft rows have changed, and the previous node in the ring has not been told.
     soft_changed: Arc<AtomicBool>,
     soft_progress: Arc<Mutex<SoftProgress>>,
     /// Until then, the next node in the ring may only stand in for the usual one.
-    ring_settles_at: Moment,
+    ring_settles_at: SteadyTime,
     /// The name of the usual one, if it has left.
     awaited_neighbour: Option<String>,
     scrub: Scrub,
@@ -151,10 +152,10 @@ impl NatsDriver {
             announced_origin: node.origin(),
             announced_events: node.held(),
             announced_facts: node.facts_revision(),
-            heartbeat_due: Moment::ZERO,
+            heartbeat_due: SteadyTime::START,
             soft_rows: Vec::new(),
-            soft_rows_due: Moment::ZERO,
-            ring_settles_at: ring::SETTLES_AFTER_START,
+            soft_rows_due: SteadyTime::START,
+            ring_settles_at: SteadyTime::START + ring::SETTLES_AFTER_START,
             awaited_neighbour: None,
             soft_progress: Arc::new(Mutex::new(SoftProgress::new(node.peer_revisions()))),
             scrub: Scrub::new(node.tuning().compare_every.unwrap_or(PIECE_EVERY)),
@@ -221,8 +222,8 @@ impl NatsDriver {
         }
     }
 
-    fn now(&self) -> Moment {
-        self.started.elapsed()
+    fn now(&self) -> SteadyTime {
+        SteadyTime::after_start(self.started.elapsed())
     }
 
     fn tick(&mut self) {
@@ -257,7 +258,11 @@ impl NatsDriver {
             }
             self.update_known_nodes();
             // Heartbeats name only what has changed. If a fetch or a change of logs has failed, this repeats it.
-            if let Some((id, held)) = self.parts.holdings.events_of_peer(now.as_secs() as usize) {
+            if let Some((id, held)) = self
+                .parts
+                .holdings
+                .events_of_peer(now.since_start().as_secs() as usize)
+            {
                 self.handle_held_events(id, held);
             }
         }
@@ -300,7 +305,7 @@ impl NatsDriver {
 
     fn ping(&self) -> PeerFrame {
         PeerFrame::Ping {
-            sent: self.now().as_micros() as u64,
+            sent: self.now().since_start().as_micros() as u64,
         }
     }
 
@@ -311,7 +316,7 @@ impl NatsDriver {
             tracing::info!(%origin, "the node writes under a new origin");
             self.announced_origin = origin;
             self.parts.outbox.renew_links();
-            self.heartbeat_due = Moment::ZERO;
+            self.heartbeat_due = SteadyTime::START;
             // The other nodes may have more of the old log than this one. Their greetings tell.
             for id in self.peers.keys().copied().collect::<Vec<_>>() {
                 self.link_down(id, "this node begins a new log");
@@ -415,6 +420,7 @@ impl NatsDriver {
     /// Returns whether this node has sent the ping with the time `sent` a moment ago.
     fn is_recent(&self, sent: u64) -> bool {
         self.now()
+            .since_start()
             .checked_sub(Duration::from_micros(sent))
             .is_some_and(|age| age < SILENCE_MAX)
     }

@@ -8,11 +8,12 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
+use chat_protocol::time::SteadyTime;
 use chat_protocol::{Origin, Seq};
 
+use super::LinkId;
 use super::limits::COPIES_WAIT;
 use super::peer::Peer;
-use super::{LinkId, Moment};
 use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// Decides when enough nodes have an event of this node, so that the node may acknowledge the event to the client.
@@ -31,7 +32,7 @@ pub struct CopyTracker {
 struct PendingAck {
     origin: Origin,
     up_to: Seq,
-    until: Moment,
+    until: SteadyTime,
 }
 
 /// Allows this node to acknowledge the events of its log `origin` up to sequence number `up_to`. The field `copies` is
@@ -60,7 +61,7 @@ impl CopyTracker {
     }
 
     /// Records that this node has committed the events of its own log `origin` up to sequence number `up_to`.
-    pub fn committed(&mut self, now: Moment, origin: &Origin, up_to: Seq) {
+    pub fn committed(&mut self, now: SteadyTime, origin: &Origin, up_to: Seq) {
         self.waiting.push_back(PendingAck {
             origin: origin.clone(),
             up_to,
@@ -72,7 +73,7 @@ impl CopyTracker {
     /// `overdue`. Later acknowledgements do not wait for that peer until it has confirmed the overdue event.
     pub fn take_acknowledged(
         &mut self,
-        now: Moment,
+        now: SteadyTime,
         peers: &mut BTreeMap<LinkId, Peer>,
     ) -> Vec<Acknowledged> {
         let mut acknowledged = Vec::new();
@@ -151,7 +152,7 @@ mod tests {
     /// Returns peers to which node 0 has sent the first ten events of its log.
     fn peers(count: usize) -> BTreeMap<LinkId, Peer> {
         let peer = |n| {
-            let mut peer = Peer::new(Moment::ZERO, origin(n));
+            let mut peer = Peer::new(SteadyTime::START, origin(n));
             peer.held = Some(VersionVector::new());
             peer.mark_sent(&origin(0), 10);
             (LinkId(n as u64), peer)
@@ -176,9 +177,9 @@ mod tests {
     #[test]
     fn a_node_without_peers_acknowledges_an_event_at_once() {
         let mut copies = CopyTracker::new(2);
-        copies.committed(Moment::ZERO, &origin(0), 5);
+        copies.committed(SteadyTime::START, &origin(0), 5);
         assert_eq!(
-            copies.take_acknowledged(Moment::ZERO, &mut BTreeMap::new()),
+            copies.take_acknowledged(SteadyTime::START, &mut BTreeMap::new()),
             acknowledged(5, 1)
         );
     }
@@ -187,13 +188,13 @@ mod tests {
     fn the_first_peer_to_confirm_is_enough_for_two_copies() {
         let mut copies = CopyTracker::new(2);
         let mut peers = peers(2);
-        copies.committed(Moment::ZERO, &origin(0), 5);
-        assert_eq!(copies.take_acknowledged(Moment::ZERO, &mut peers), []);
+        copies.committed(SteadyTime::START, &origin(0), 5);
+        assert_eq!(copies.take_acknowledged(SteadyTime::START, &mut peers), []);
         confirm(&mut peers, 2, 4);
-        assert_eq!(copies.take_acknowledged(Moment::ZERO, &mut peers), []);
+        assert_eq!(copies.take_acknowledged(SteadyTime::START, &mut peers), []);
         confirm(&mut peers, 2, 5);
         assert_eq!(
-            copies.take_acknowledged(Moment::ZERO, &mut peers),
+            copies.take_acknowledged(SteadyTime::START, &mut peers),
             acknowledged(5, 2)
         );
     }
@@ -202,9 +203,9 @@ mod tests {
     fn an_acknowledgement_does_not_wait_for_peers_that_were_sent_nothing() {
         let mut copies = CopyTracker::new(2);
         let mut peers = peers(1);
-        copies.committed(Moment::ZERO, &origin(0), 11);
+        copies.committed(SteadyTime::START, &origin(0), 11);
         assert_eq!(
-            copies.take_acknowledged(Moment::ZERO, &mut peers),
+            copies.take_acknowledged(SteadyTime::START, &mut peers),
             acknowledged(11, 1)
         );
     }
@@ -212,26 +213,26 @@ mod tests {
     #[test]
     fn an_acknowledgement_waits_until_the_peer_has_confirmed_the_whole_burst() {
         let mut core = Replication::new(origin(0), VersionVector::new(), 2);
-        core.link_up(Moment::ZERO, LinkId(1), origin(1));
+        core.link_up(SteadyTime::START, LinkId(1), origin(1));
         let says = |held| PeerFrame::Vector {
             held,
             linked: vec![],
         };
-        core.receive(Moment::ZERO, LinkId(1), says(VersionVector::new()));
+        core.receive(SteadyTime::START, LinkId(1), says(VersionVector::new()));
         let burst: Vec<_> = (1..=3000).map(|seq| event(&origin(0), seq)).collect();
         let acknowledged = |effects: Vec<Effect>| -> Vec<Effect> {
             let word = |effect: &Effect| matches!(effect, Effect::Acknowledge(_));
             effects.into_iter().filter(word).collect()
         };
-        let effects = core.committed(Moment::ZERO, &burst);
+        let effects = core.committed(SteadyTime::START, &burst);
         assert_eq!(acknowledged(effects), [], "two thirds are not even sent");
         for seq in [1024, 2048] {
             let held = [(origin(0), seq)].into_iter().collect();
-            let effects = core.receive(Moment::ZERO, LinkId(1), PeerFrame::Stored { held });
+            let effects = core.receive(SteadyTime::START, LinkId(1), PeerFrame::Stored { held });
             assert_eq!(acknowledged(effects), [], "confirmed to {seq}");
         }
         let held = [(origin(0), 3000)].into_iter().collect();
-        let effects = core.receive(Moment::ZERO, LinkId(1), PeerFrame::Stored { held });
+        let effects = core.receive(SteadyTime::START, LinkId(1), PeerFrame::Stored { held });
         let word = Acknowledged {
             origin: origin(0),
             up_to: 3000,
@@ -244,25 +245,28 @@ mod tests {
     fn a_silent_peer_delays_only_one_acknowledgement_until_it_answers_again() {
         let mut copies = CopyTracker::new(2);
         let mut peers = peers(1);
-        copies.committed(Moment::ZERO, &origin(0), 5);
-        let just_before = COPIES_WAIT - Duration::from_millis(1);
+        copies.committed(SteadyTime::START, &origin(0), 5);
+        let just_before = SteadyTime::START + COPIES_WAIT - Duration::from_millis(1);
         assert_eq!(copies.take_acknowledged(just_before, &mut peers), []);
         assert_eq!(
-            copies.take_acknowledged(COPIES_WAIT, &mut peers),
+            copies.take_acknowledged(SteadyTime::START + COPIES_WAIT, &mut peers),
             acknowledged(5, 1)
         );
-        copies.committed(COPIES_WAIT, &origin(0), 6);
+        copies.committed(SteadyTime::START + COPIES_WAIT, &origin(0), 6);
         assert_eq!(
-            copies.take_acknowledged(COPIES_WAIT, &mut peers),
+            copies.take_acknowledged(SteadyTime::START + COPIES_WAIT, &mut peers),
             acknowledged(6, 1),
             "it is not waited for a second time"
         );
         confirm(&mut peers, 1, 6);
-        copies.committed(COPIES_WAIT, &origin(0), 7);
-        assert_eq!(copies.take_acknowledged(COPIES_WAIT, &mut peers), []);
+        copies.committed(SteadyTime::START + COPIES_WAIT, &origin(0), 7);
+        assert_eq!(
+            copies.take_acknowledged(SteadyTime::START + COPIES_WAIT, &mut peers),
+            []
+        );
         confirm(&mut peers, 1, 7);
         assert_eq!(
-            copies.take_acknowledged(COPIES_WAIT, &mut peers),
+            copies.take_acknowledged(SteadyTime::START + COPIES_WAIT, &mut peers),
             acknowledged(7, 2)
         );
     }
@@ -271,12 +275,12 @@ mod tests {
     fn an_acknowledgement_does_not_wait_for_a_disconnected_peer() {
         let mut copies = CopyTracker::new(3);
         let mut peers = peers(2);
-        copies.committed(Moment::ZERO, &origin(0), 5);
+        copies.committed(SteadyTime::START, &origin(0), 5);
         confirm(&mut peers, 1, 5);
-        assert_eq!(copies.take_acknowledged(Moment::ZERO, &mut peers), []);
+        assert_eq!(copies.take_acknowledged(SteadyTime::START, &mut peers), []);
         peers.remove(&LinkId(2));
         assert_eq!(
-            copies.take_acknowledged(Moment::ZERO, &mut peers),
+            copies.take_acknowledged(SteadyTime::START, &mut peers),
             acknowledged(5, 2)
         );
     }

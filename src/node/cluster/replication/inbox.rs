@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use chat_protocol::peer::event_bytes_max;
+use chat_protocol::time::SteadyTime;
 use chat_protocol::{Event, Origin, Seq};
 
-use super::Moment;
 use super::limits::{HANDED_BYTES_MAX, HANDED_TIMEOUT, REFUSED_PAUSE, REFUSED_PAUSE_MAX};
 use crate::support::injected_faults::{InjectedFault, is_injected};
 
@@ -16,7 +16,7 @@ pub struct Inbox {
     origins: BTreeMap<Origin, OriginLog>,
     handed_bytes: usize,
     /// After the store has refused events, the node requests none from its peers until this time.
-    paused_until: Moment,
+    paused_until: SteadyTime,
     /// The number of times that the store has refused events since its last commit.
     refusals: u32,
 }
@@ -30,7 +30,7 @@ struct OriginLog {
     pending_sizes: VecDeque<usize>,
     /// When the store last received or committed an event of this log. After `HANDED_TIMEOUT` without progress, the
     /// node requests the uncommitted events from its peers again.
-    last_progress: Moment,
+    last_progress: SteadyTime,
 }
 
 impl OriginLog {
@@ -46,13 +46,13 @@ impl Inbox {
     }
 
     /// Returns whether the node may request more events from peers.
-    pub fn is_open(&self, now: Moment) -> bool {
+    pub fn is_open(&self, now: SteadyTime) -> bool {
         self.handed_bytes < HANDED_BYTES_MAX / 2 && now >= self.paused_until
     }
 
     /// Adds a peer's event to `ingest`, the list of events to store, if the event is the next in its log. Drops the
     /// event if more than `HANDED_BYTES_MAX` bytes of events would then wait for the store.
-    pub fn accept(&mut self, now: Moment, event: Arc<Event>, ingest: &mut Vec<Arc<Event>>) {
+    pub fn accept(&mut self, now: SteadyTime, event: Arc<Event>, ingest: &mut Vec<Arc<Event>>) {
         let bytes = event_bytes_max(&event);
         let log = self.origins.entry(event.origin.clone()).or_default();
         let is_next = event.seq == log.next_seq()
@@ -66,7 +66,7 @@ impl Inbox {
     }
 
     /// Records that the store has committed the events of the log `origin` up to sequence number `seq`.
-    pub fn committed(&mut self, now: Moment, origin: &Origin, seq: Seq) {
+    pub fn committed(&mut self, now: SteadyTime, origin: &Origin, seq: Seq) {
         self.refusals = 0;
         let log = self.origins.entry(origin.clone()).or_default();
         let places = usize::try_from(seq.saturating_sub(log.stored)).unwrap_or(usize::MAX);
@@ -79,7 +79,7 @@ impl Inbox {
     }
 
     /// Stops requests for events for a while, because the store cannot accept any.
-    pub fn pause(&mut self, now: Moment) {
+    pub fn pause(&mut self, now: SteadyTime) {
         let doubled = REFUSED_PAUSE * 2_u32.saturating_pow(self.refusals);
         self.paused_until = now + doubled.min(REFUSED_PAUSE_MAX);
         self.refusals = (self.refusals + 1).min(10);
@@ -95,7 +95,7 @@ impl Inbox {
 
     /// Forgets the uncommitted events of each log that has made no progress for `HANDED_TIMEOUT`, so that the node
     /// requests these events again.
-    pub fn tick(&mut self, now: Moment) {
+    pub fn tick(&mut self, now: SteadyTime) {
         for log in self.origins.values_mut() {
             if now >= log.last_progress + HANDED_TIMEOUT {
                 self.handed_bytes -= log.pending_sizes.drain(..).sum::<usize>();

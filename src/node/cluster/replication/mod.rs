@@ -35,6 +35,7 @@ use std::time::Duration;
 pub use ack_decisions::Acknowledged;
 use ack_decisions::CopyTracker;
 use chat_protocol::peer::{PeerFrame, Piece, event_bytes_max};
+use chat_protocol::time::SteadyTime;
 use chat_protocol::{Event, Origin, Seq, VersionVector};
 use inbox::Inbox;
 use limits::{BATCH_BYTES_MAX, BATCH_EVENTS_MAX, PIECE_EVERY, VECTOR_EVERY};
@@ -44,9 +45,6 @@ use recent_events::RecentEvents;
 use scrub::Scrub;
 
 use crate::support::injected_faults::{InjectedFault, is_injected};
-
-/// Time since the node's start, by a monotonic clock.
-pub type Moment = Duration;
 
 /// Identifies one link to another node. A new link to the same node gets another id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -109,7 +107,7 @@ impl Replication {
     pub fn new(origin: Origin, held: VersionVector, copies: u32) -> Replication {
         let mut inbox = Inbox::default();
         for (of, seq) in held.iter() {
-            inbox.committed(Moment::ZERO, of, seq);
+            inbox.committed(SteadyTime::START, of, seq);
         }
         Replication {
             handed_out: held.get(&origin),
@@ -164,7 +162,7 @@ impl Replication {
     }
 
     /// Adds a link to the node that writes its events to the log `origin`.
-    pub fn link_up(&mut self, now: Moment, link: LinkId, origin: Origin) -> Vec<Effect> {
+    pub fn link_up(&mut self, now: SteadyTime, link: LinkId, origin: Origin) -> Vec<Effect> {
         if self.recent.may_have_erased_texts() {
             // The new peer pulls from the store instead, where these texts are erased.
             let held = &self.held;
@@ -178,7 +176,7 @@ impl Replication {
         self.broadcast_vectors(now)
     }
 
-    pub fn link_down(&mut self, now: Moment, link: LinkId) -> Vec<Effect> {
+    pub fn link_down(&mut self, now: SteadyTime, link: LinkId) -> Vec<Effect> {
         if self.peers.remove(&link).is_none() {
             return Vec::new();
         }
@@ -191,7 +189,7 @@ impl Replication {
     }
 
     /// Pushes this node's events that the store is about to commit, so that the peers can store them at the same time.
-    pub fn written(&mut self, now: Moment, events: &[Arc<Event>]) -> Vec<Effect> {
+    pub fn written(&mut self, now: SteadyTime, events: &[Arc<Event>]) -> Vec<Effect> {
         for event in events.iter().filter(|event| event.origin == self.origin) {
             self.handed_out = self.handed_out.max(event.seq);
             self.recent.push(event);
@@ -202,7 +200,7 @@ impl Replication {
     /// Records that the store now writes this node's events to the new log `origin`. For example, the store starts a
     /// new log if the old log was restored to an earlier state, or if a commit failed after its events were pushed to
     /// peers. From now on, this node pulls missing events of the old log from peers, as for any other node's log.
-    pub fn begin_origin(&mut self, now: Moment, origin: Origin) -> Vec<Effect> {
+    pub fn begin_origin(&mut self, now: SteadyTime, origin: Origin) -> Vec<Effect> {
         let old = std::mem::replace(&mut self.origin, origin);
         self.recent.forget_after(&old, self.held.get(&old));
         self.handed_out = self.held.get(&self.origin);
@@ -211,7 +209,7 @@ impl Replication {
 
     /// Handles events that the store has committed, both this node's own and those of other nodes. The events of each
     /// log are in order.
-    pub fn committed(&mut self, now: Moment, events: &[Arc<Event>]) -> Vec<Effect> {
+    pub fn committed(&mut self, now: SteadyTime, events: &[Arc<Event>]) -> Vec<Effect> {
         let before = self.held.get(&self.origin);
         let mut advanced = BTreeSet::new();
         for event in events {
@@ -235,7 +233,7 @@ impl Replication {
     }
 
     /// Handles events that the store could not accept; the node requests them again after a pause.
-    pub fn refused(&mut self, now: Moment, events: &[Arc<Event>]) {
+    pub fn refused(&mut self, now: SteadyTime, events: &[Arc<Event>]) {
         self.inbox.pause(now);
         for event in events {
             self.inbox.refused(&event.origin);
@@ -244,14 +242,14 @@ impl Replication {
 
     /// Handles a gap in the log `origin`: the store skipped events because earlier ones are missing. Requests the
     /// missing ones from a peer.
-    pub fn gap(&mut self, now: Moment, origin: &Origin) -> Vec<Effect> {
+    pub fn gap(&mut self, now: SteadyTime, origin: &Origin) -> Vec<Effect> {
         self.inbox.refused(origin);
         self.pull(now)
     }
 
     /// Handles commits that the caller has not passed to `committed`, for example because its queue was full. `held`
     /// names the last event of each log that the store has now.
-    pub fn caught_up(&mut self, now: Moment, held: &VersionVector) -> Vec<Effect> {
+    pub fn caught_up(&mut self, now: SteadyTime, held: &VersionVector) -> Vec<Effect> {
         for (origin, seq) in held.iter() {
             self.inbox.committed(now, origin, seq);
         }
@@ -265,7 +263,7 @@ impl Replication {
     /// Sends the events that the caller has read for `Effect::Read` to the peer that requested them.
     pub fn served(
         &mut self,
-        now: Moment,
+        now: SteadyTime,
         link: LinkId,
         origin: Origin,
         after: Seq,
@@ -304,7 +302,7 @@ impl Replication {
     }
 
     /// Advances the time; the caller does this several times a second.
-    pub fn tick(&mut self, now: Moment) -> Vec<Effect> {
+    pub fn tick(&mut self, now: SteadyTime) -> Vec<Effect> {
         self.inbox.tick(now);
         self.pulls.expire(now);
         let mut effects = Vec::new();
@@ -361,7 +359,7 @@ impl Replication {
     }
 
     /// Pushes recent events to each peer that has all earlier ones.
-    fn push_new(&mut self, now: Moment) -> Vec<Effect> {
+    fn push_new(&mut self, now: SteadyTime) -> Vec<Effect> {
         let mut effects = Vec::new();
         for (link, peer) in &mut self.peers {
             effects.extend(send_all(
@@ -374,7 +372,7 @@ impl Replication {
 
     /// Call this after each commit. Returns the clients' writes that the node may now acknowledge. `before` is the
     /// highest sequence number in this node's own log before the commit.
-    fn own_committed(&mut self, now: Moment, before: Seq) -> Vec<Effect> {
+    fn own_committed(&mut self, now: SteadyTime, before: Seq) -> Vec<Effect> {
         let held = self.held.get(&self.origin);
         self.handed_out = self.handed_out.max(held);
         if held > before {
@@ -383,17 +381,17 @@ impl Replication {
         self.acknowledge(now)
     }
 
-    fn acknowledge(&mut self, now: Moment) -> Vec<Effect> {
+    fn acknowledge(&mut self, now: SteadyTime) -> Vec<Effect> {
         let acknowledged = self.copies.take_acknowledged(now, &mut self.peers);
         acknowledged.into_iter().map(Effect::Acknowledge).collect()
     }
 
-    fn broadcast_vectors(&mut self, now: Moment) -> Vec<Effect> {
+    fn broadcast_vectors(&mut self, now: SteadyTime) -> Vec<Effect> {
         let all: Vec<LinkId> = self.peers.keys().copied().collect();
         self.send_vectors(now, &all)
     }
 
-    fn send_vectors(&mut self, now: Moment, links: &[LinkId]) -> Vec<Effect> {
+    fn send_vectors(&mut self, now: SteadyTime, links: &[LinkId]) -> Vec<Effect> {
         let linked: Vec<Origin> = self.peers.values().map(|p| p.origin.clone()).collect();
         let mut effects = Vec::new();
         for link in links {
@@ -410,7 +408,7 @@ impl Replication {
 
     /// Requests events that peers have and this node lacks. Old logs with a backlog come one after the other, so that the
     /// store gets long runs of one log. The logs that peers are writing do not wait for them.
-    fn pull(&mut self, now: Moment) -> Vec<Effect> {
+    fn pull(&mut self, now: SteadyTime) -> Vec<Effect> {
         if !self.inbox.is_open(now) || is_injected(InjectedFault::NeverPulls) {
             return Vec::new();
         }

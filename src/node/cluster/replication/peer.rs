@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use chat_protocol::peer::{PeerFrame, event_bytes_max};
+use chat_protocol::time::SteadyTime;
 use chat_protocol::{Event, Origin, Seq, VersionVector};
 
-use super::Moment;
 use super::limits::{
     BATCH_BYTES_MAX, BATCH_EVENTS_MAX, IN_FLIGHT_BYTES_MAX, IN_FLIGHT_EVENTS_MAX, PUSH_TIMEOUT,
 };
@@ -34,7 +34,7 @@ pub struct Peer {
     /// wait for this peer.
     pub overdue: Option<(Origin, Seq)>,
     /// The time at which this node next sends its version vector to the peer.
-    pub vector_due: Moment,
+    pub vector_due: SteadyTime,
     /// The last event of each log that this node has sent to the peer.
     sent: BTreeMap<Origin, Seq>,
     in_flight: VecDeque<UnconfirmedPush>,
@@ -46,11 +46,11 @@ struct UnconfirmedPush {
     origin: Origin,
     seq: Seq,
     bytes: usize,
-    sent_at: Moment,
+    sent_at: SteadyTime,
 }
 
 impl Peer {
-    pub fn new(now: Moment, origin: Origin) -> Peer {
+    pub fn new(now: SteadyTime, origin: Origin) -> Peer {
         Peer {
             origin,
             held: None,
@@ -134,7 +134,7 @@ impl Peer {
     /// `own`, go to every peer. Events of a third node's log go only to peers that have no link to that third node.
     pub fn next_pushes(
         &mut self,
-        now: Moment,
+        now: SteadyTime,
         own: &Origin,
         recent: &RecentEvents,
     ) -> Vec<PeerFrame> {
@@ -153,7 +153,7 @@ impl Peer {
 
     fn push_origin(
         &mut self,
-        now: Moment,
+        now: SteadyTime,
         origin: &Origin,
         recent: &RecentEvents,
         batch: &mut PushBatch,
@@ -183,7 +183,7 @@ impl Peer {
     }
 
     /// If a push was not confirmed in time, treats all unconfirmed events as lost, so that they are sent again.
-    pub fn expire_pushes(&mut self, now: Moment) {
+    pub fn expire_pushes(&mut self, now: SteadyTime) {
         let timed_out = |push: &UnconfirmedPush| now >= push.sent_at + PUSH_TIMEOUT;
         if self.in_flight.front().is_some_and(timed_out) {
             self.in_flight.clear();

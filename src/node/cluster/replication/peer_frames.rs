@@ -6,15 +6,16 @@ use std::sync::Arc;
 
 use chat_protocol::limits::PEER_ORIGINS_MAX;
 use chat_protocol::peer::{PeerFrame, Piece};
+use chat_protocol::time::SteadyTime;
 use chat_protocol::{Event, Origin, Seq, VersionVector};
 
 use super::limits::{BATCH_EVENTS_MAX, READS_MAX, SEQ_END};
-use super::{Effect, LinkId, Moment, Replication, confirm_stored, ingest_effect, send_all};
+use super::{Effect, LinkId, Replication, confirm_stored, ingest_effect, send_all};
 use crate::support::injected_faults::{InjectedFault, is_injected};
 
 impl Replication {
     /// Handles a frame from `link`, and ignores frames that do not concern events.
-    pub fn receive(&mut self, now: Moment, link: LinkId, frame: PeerFrame) -> Vec<Effect> {
+    pub fn receive(&mut self, now: SteadyTime, link: LinkId, frame: PeerFrame) -> Vec<Effect> {
         if !self.peers.contains_key(&link) {
             return Vec::new();
         }
@@ -76,7 +77,7 @@ impl Replication {
 
     fn handle_vector(
         &mut self,
-        now: Moment,
+        now: SteadyTime,
         link: LinkId,
         held: VersionVector,
         linked: Vec<Origin>,
@@ -108,7 +109,12 @@ impl Replication {
         effects
     }
 
-    fn handle_push(&mut self, now: Moment, link: LinkId, events: Vec<Arc<Event>>) -> Vec<Effect> {
+    fn handle_push(
+        &mut self,
+        now: SteadyTime,
+        link: LinkId,
+        events: Vec<Arc<Event>>,
+    ) -> Vec<Effect> {
         let Some(peer) = self.peers.get_mut(&link) else {
             return Vec::new();
         };
@@ -141,7 +147,7 @@ impl Replication {
         effects
     }
 
-    fn handle_stored(&mut self, now: Moment, link: LinkId, held: VersionVector) -> Vec<Effect> {
+    fn handle_stored(&mut self, now: SteadyTime, link: LinkId, held: VersionVector) -> Vec<Effect> {
         let (Ok(held), Some(peer)) = (
             held.check_up_to(PEER_ORIGINS_MAX),
             self.peers.get_mut(&link),
@@ -173,7 +179,7 @@ impl Replication {
 
     fn handle_range(
         &mut self,
-        now: Moment,
+        now: SteadyTime,
         link: LinkId,
         origin: &Origin,
         after: Seq,

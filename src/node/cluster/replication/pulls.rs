@@ -3,27 +3,28 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::time::SteadyTime;
 use chat_protocol::{Origin, Seq};
 
+use super::LinkId;
 use super::limits::{AVOID_EMPTY_FOR, AVOID_FOR, FIRST_HAND_GRACE, PULL_TIMEOUT, PULLS_MAX};
-use super::{LinkId, Moment};
 
 #[derive(Debug, Default)]
 pub struct Pulls {
     pending: BTreeMap<Origin, PendingPull>,
     /// Peers that did not answer a request for events of a log, or answered without any events. The node does not ask
     /// the peer for this log again before the given time.
-    avoided: BTreeMap<(Origin, LinkId), Moment>,
+    avoided: BTreeMap<(Origin, LinkId), SteadyTime>,
     /// For each log with missing events, the time at which this node began to wait for the log's writer to announce
     /// them. After `FIRST_HAND_GRACE`, this node requests them from other peers.
-    waiting_since: BTreeMap<Origin, Moment>,
+    waiting_since: BTreeMap<Origin, SteadyTime>,
 }
 
 #[derive(Debug)]
 struct PendingPull {
     link: LinkId,
     after: Seq,
-    until: Moment,
+    until: SteadyTime,
 }
 
 /// A peer from which this node could get the missing events of a log.
@@ -40,7 +41,7 @@ impl Pulls {
     /// announced the events yet, other peers are asked only after `FIRST_HAND_GRACE`.
     pub fn choose(
         &mut self,
-        now: Moment,
+        now: SteadyTime,
         origin: &Origin,
         after: Seq,
         candidates: &[PullSource],
@@ -86,7 +87,7 @@ impl Pulls {
     /// answer came after the timeout: the network may just be slow.
     pub fn handle_response(
         &mut self,
-        now: Moment,
+        now: SteadyTime,
         link: LinkId,
         origin: &Origin,
         after: Seq,
@@ -115,7 +116,7 @@ impl Pulls {
 
     /// Gives up the requests that have timed out. For a while, this node does not ask the same peer for the same log
     /// again.
-    pub fn expire(&mut self, now: Moment) {
+    pub fn expire(&mut self, now: SteadyTime) {
         self.avoided.retain(|_, until| now < *until);
         let avoided = &mut self.avoided;
         self.pending.retain(|origin, ask| {

@@ -9,15 +9,16 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use chat_protocol::peer::Piece;
+use chat_protocol::time::SteadyTime;
 use chat_protocol::{Origin, Seq, VersionVector};
 
+use super::LinkId;
 use super::limits::PIECE_EVENTS;
-use super::{LinkId, Moment};
 
 #[derive(Debug)]
 pub struct Scrub {
     every: Duration,
-    due: Moment,
+    due: SteadyTime,
     /// The log and sequence number at which the last hashed piece ended. The next piece begins there. At the end of a
     /// log, the comparison moves on to the next log, and wraps around after the last log.
     last: Option<(Origin, Seq)>,
@@ -30,7 +31,7 @@ impl Scrub {
     pub fn new(every: Duration) -> Scrub {
         Scrub {
             every,
-            due: every,
+            due: SteadyTime::START + every,
             last: None,
             comparing: BTreeMap::new(),
         }
@@ -38,7 +39,11 @@ impl Scrub {
 
     /// Returns the next piece of a log to hash, if one is due, as `(origin, after, up_to)`. The piece consists of the
     /// events from `after + 1` to `up_to`.
-    pub fn next_piece(&mut self, now: Moment, held: &VersionVector) -> Option<(Origin, Seq, Seq)> {
+    pub fn next_piece(
+        &mut self,
+        now: SteadyTime,
+        held: &VersionVector,
+    ) -> Option<(Origin, Seq, Seq)> {
         if now < self.due {
             return None;
         }
@@ -104,9 +109,13 @@ mod tests {
     fn the_scrub_checks_all_logs_piece_by_piece_and_then_starts_again() {
         let held = held(&[("n1-a", PIECE_EVENTS + 5), ("n2-b", 7)]);
         let mut scrub = Scrub::new(SECOND);
-        assert_eq!(scrub.next_piece(Duration::ZERO, &held), None, "not at once");
+        assert_eq!(
+            scrub.next_piece(SteadyTime::START, &held),
+            None,
+            "not at once"
+        );
         let pieces: Vec<_> = (1..=4)
-            .filter_map(|n| scrub.next_piece(SECOND * n, &held))
+            .filter_map(|n| scrub.next_piece(SteadyTime::after_start(SECOND * n), &held))
             .collect();
         assert_eq!(
             pieces,

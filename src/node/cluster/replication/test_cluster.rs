@@ -8,11 +8,12 @@ use std::time::Duration;
 use chat_common::rng::Rng;
 use chat_protocol::peer::PeerFrame;
 use chat_protocol::text::Text;
+use chat_protocol::time::SteadyTime;
 use chat_protocol::{
     Body, Event, Nonce, Origin, RoomKey, RoomName, Seq, Ts, Uid, UserName, VersionVector,
 };
 
-use super::{Effect, LinkId, Moment, Replication};
+use super::{Effect, LinkId, Replication};
 
 pub fn origin(node: usize) -> Origin {
     Origin::parse(&format!("n{node}-0000")).unwrap()
@@ -44,15 +45,15 @@ pub struct TestNode {
 }
 
 pub struct TestCluster {
-    pub now: Moment,
+    pub now: SteadyTime,
     pub rng: Rng,
     pub nodes: Vec<TestNode>,
     /// Frames in transit. The key is the arrival time and the order of sending; the value is the receiving node, the
     /// link and the frame.
-    in_transit: BTreeMap<(Moment, u64), (usize, LinkId, PeerFrame)>,
+    in_transit: BTreeMap<(SteadyTime, u64), (usize, LinkId, PeerFrame)>,
     /// The latest arrival time in each direction of a link. A frame that is sent later must not arrive earlier, because
     /// links keep the order.
-    arrivals: BTreeMap<(usize, LinkId), Moment>,
+    arrivals: BTreeMap<(usize, LinkId), SteadyTime>,
     /// The open links. The key is the pair of nodes that a link connects.
     pub links: BTreeMap<(usize, usize), LinkId>,
     sent: u64,
@@ -68,7 +69,7 @@ impl TestCluster {
             ingested: 0,
         };
         TestCluster {
-            now: Moment::ZERO,
+            now: SteadyTime::START,
             rng: Rng::new(seed),
             nodes: (0..nodes).map(node).collect(),
             in_transit: BTreeMap::new(),
@@ -124,7 +125,7 @@ impl TestCluster {
                     let events = self.nodes[node].queue.drain(..).flatten().collect();
                     self.store(node, events);
                 }
-                if self.now.as_millis().is_multiple_of(50) {
+                if self.now.since_start().as_millis().is_multiple_of(50) {
                     let effects = self.nodes[node].core.tick(self.now);
                     self.apply_effects(node, effects);
                 }

@@ -1,8 +1,12 @@
+use std::time::Duration;
+
 use super::test_cluster::{TestCluster, event, origin};
 use super::*;
+use chat_protocol::time::SteadyTime;
 use limits::*;
 
 const SECOND: Duration = Duration::from_secs(1);
+const NOW: SteadyTime = SteadyTime::after_start(SECOND);
 
 fn vector(places: &[(usize, Seq)]) -> VersionVector {
     places.iter().map(|(n, seq)| (origin(*n), *seq)).collect()
@@ -12,12 +16,12 @@ fn vector(places: &[(usize, Seq)]) -> VersionVector {
 fn linked(own: &[(usize, Seq)], theirs: &[(usize, Seq)]) -> (Replication, LinkId) {
     let mut core = Replication::new(origin(0), vector(own), 2);
     let link = LinkId(1);
-    core.link_up(Moment::ZERO, link, origin(1));
+    core.link_up(SteadyTime::START, link, origin(1));
     let frame = PeerFrame::Vector {
         held: vector(theirs),
         linked: vec![],
     };
-    core.receive(Moment::ZERO, link, frame);
+    core.receive(SteadyTime::START, link, frame);
     (core, link)
 }
 
@@ -44,20 +48,20 @@ fn new_events_are_pushed_only_to_peers_with_all_earlier_ones() {
     let new = event(&origin(0), 8);
     let (mut core, _) = linked(&[(0, 7)], &[(0, 7)]);
     assert_eq!(
-        frames(core.committed(SECOND, std::slice::from_ref(&new))),
+        frames(core.committed(NOW, std::slice::from_ref(&new))),
         [PeerFrame::Push {
             events: vec![new.clone()]
         }]
     );
     let (mut core, _) = linked(&[(0, 7)], &[(0, 3)]);
-    assert_eq!(frames(core.committed(SECOND, &[new])), []);
+    assert_eq!(frames(core.committed(NOW, &[new])), []);
 }
 
 #[test]
 fn nothing_is_pushed_to_a_peer_that_has_not_said_what_it_holds() {
     let mut core = Replication::new(origin(0), VersionVector::new(), 2);
-    core.link_up(Moment::ZERO, LinkId(1), origin(1));
-    assert_eq!(frames(core.committed(SECOND, &[event(&origin(0), 1)])), []);
+    core.link_up(SteadyTime::START, LinkId(1), origin(1));
+    assert_eq!(frames(core.committed(NOW, &[event(&origin(0), 1)])), []);
 }
 
 #[test]
@@ -71,21 +75,21 @@ fn pushes_stop_at_a_full_window_and_go_on_when_they_are_confirmed() {
         };
         frames.iter().map(events).sum()
     };
-    let first = frames(core.committed(SECOND, &events));
+    let first = frames(core.committed(NOW, &events));
     assert_eq!(count(&first), IN_FLIGHT_EVENTS_MAX);
     assert_eq!(core.peers[&link].in_flight().0, IN_FLIGHT_EVENTS_MAX);
     let stored = PeerFrame::Stored {
         held: vector(&[(0, 100)]),
     };
-    assert_eq!(count(&frames(core.receive(SECOND, link, stored))), 100);
+    assert_eq!(count(&frames(core.receive(NOW, link, stored))), 100);
     let stored = PeerFrame::Stored {
         held: vector(&[(0, 1124)]),
     };
-    assert_eq!(count(&frames(core.receive(SECOND, link, stored))), 876);
+    assert_eq!(count(&frames(core.receive(NOW, link, stored))), 876);
     let stored = PeerFrame::Stored {
         held: vector(&[(0, 2000)]),
     };
-    core.receive(SECOND, link, stored);
+    core.receive(NOW, link, stored);
     assert_eq!(core.peers[&link].in_flight(), (0, 0));
     assert_eq!(core.lag(link), Some(0));
 }
@@ -93,17 +97,25 @@ fn pushes_stop_at_a_full_window_and_go_on_when_they_are_confirmed() {
 #[test]
 fn a_push_that_is_not_confirmed_is_sent_again() {
     let (mut core, _) = linked(&[], &[]);
-    core.committed(Moment::ZERO, &[event(&origin(0), 1)]);
+    core.committed(SteadyTime::START, &[event(&origin(0), 1)]);
     let is_push = |frame: &PeerFrame| matches!(frame, PeerFrame::Push { .. });
-    assert!(!frames(core.tick(PUSH_TIMEOUT - SECOND)).iter().any(is_push));
-    assert!(frames(core.tick(PUSH_TIMEOUT)).iter().any(is_push));
+    assert!(
+        !frames(core.tick(SteadyTime::START + PUSH_TIMEOUT - SECOND))
+            .iter()
+            .any(is_push)
+    );
+    assert!(
+        frames(core.tick(SteadyTime::START + PUSH_TIMEOUT))
+            .iter()
+            .any(is_push)
+    );
 }
 
 #[test]
 fn a_node_pulls_the_events_missing_before_a_push() {
     let (mut core, link) = linked(&[], &[]);
     assert_eq!(
-        frames(core.receive(SECOND, link, push([2, 3]))),
+        frames(core.receive(NOW, link, push([2, 3]))),
         [PeerFrame::Pull {
             origin: origin(1),
             after: 0,
@@ -118,21 +130,21 @@ fn a_node_pulls_the_events_missing_before_a_push() {
         events: events.clone(),
         held: 3,
     };
-    assert_eq!(core.receive(SECOND, link, range), [Effect::Ingest(events)]);
+    assert_eq!(core.receive(NOW, link, range), [Effect::Ingest(events)]);
 }
 
 #[test]
 fn a_node_confirms_pushed_events_to_the_peer_once_they_are_stored() {
     let (mut core, link) = linked(&[], &[]);
-    core.receive(SECOND, link, push([1, 2]));
+    core.receive(NOW, link, push([1, 2]));
     let stored = [event(&origin(1), 1), event(&origin(1), 2)];
     let told = PeerFrame::Stored {
         held: vector(&[(1, 2)]),
     };
-    let confirmed = frames(core.committed(SECOND, &stored));
+    let confirmed = frames(core.committed(NOW, &stored));
     // If a peer pushes already stored events, the node confirms them again, because the first confirmation may have
     // been lost.
-    let again = frames(core.receive(SECOND, link, push([1, 2])));
+    let again = frames(core.receive(NOW, link, push([1, 2])));
     assert_eq!((&confirmed, &again), (&vec![told], &confirmed));
 }
 
@@ -140,11 +152,11 @@ fn a_node_confirms_pushed_events_to_the_peer_once_they_are_stored() {
 fn the_memory_for_received_events_is_bounded_however_much_peers_push() {
     let (mut core, link) = linked(&[], &[]);
     for start in 0..600 {
-        core.receive(SECOND, link, push(start * 100 + 1..start * 100 + 101));
+        core.receive(NOW, link, push(start * 100 + 1..start * 100 + 101));
     }
     assert!(core.inbox.bytes() <= HANDED_BYTES_MAX);
     let stored: Vec<_> = (1..=20_000).map(|seq| event(&origin(0), seq)).collect();
-    core.committed(SECOND, &stored);
+    core.committed(NOW, &stored);
     assert!(core.recent.bytes() <= RECENT_BYTES_MAX);
 }
 
@@ -158,14 +170,17 @@ fn old_logs_with_a_backlog_come_one_at_a_time_and_hold_up_neither_a_live_log_nor
         };
         frames(effects).into_iter().filter_map(log).collect()
     };
-    core.link_up(Moment::ZERO, LinkId(1), origin(9));
+    core.link_up(SteadyTime::START, LinkId(1), origin(9));
     let frame = PeerFrame::Vector {
         held: vector(&[(5, 90_000), (6, 90_000), (7, 10), (9, 90_000)]),
         linked: vec![],
     };
-    let asked = core.receive(Moment::ZERO, LinkId(1), frame);
+    let asked = core.receive(SteadyTime::START, LinkId(1), frame);
     assert_eq!(pulled(asked), [origin(5), origin(7), origin(9)]);
-    assert_eq!(pulled(core.tick(PULL_TIMEOUT)), [origin(6)]);
+    assert_eq!(
+        pulled(core.tick(SteadyTime::START + PULL_TIMEOUT)),
+        [origin(6)]
+    );
 }
 
 #[test]
@@ -183,33 +198,42 @@ fn a_pull_without_an_answer_goes_to_another_peer() {
     };
     let mut asked = Vec::new();
     for node in [1, 2] {
-        core.link_up(Moment::ZERO, LinkId(node as u64), origin(node));
+        core.link_up(SteadyTime::START, LinkId(node as u64), origin(node));
         let held = vector(&[(7, 10)]);
         let frame = PeerFrame::Vector {
             held,
             linked: vec![],
         };
         asked.extend(pulls_to(&core.receive(
-            Moment::ZERO,
+            SteadyTime::START,
             LinkId(node as u64),
             frame,
         )));
     }
     assert_eq!(asked, [LinkId(1)], "one at a time");
-    assert_eq!(pulls_to(&core.tick(PULL_TIMEOUT - SECOND)), []);
-    assert_eq!(pulls_to(&core.tick(PULL_TIMEOUT)), [LinkId(2)]);
     assert_eq!(
-        pulls_to(&core.link_down(PULL_TIMEOUT + SECOND, LinkId(2))),
+        pulls_to(&core.tick(SteadyTime::START + PULL_TIMEOUT - SECOND)),
         []
     );
-    assert_eq!(pulls_to(&core.tick(PULL_TIMEOUT + AVOID_FOR)), [LinkId(1)]);
+    assert_eq!(
+        pulls_to(&core.tick(SteadyTime::START + PULL_TIMEOUT)),
+        [LinkId(2)]
+    );
+    assert_eq!(
+        pulls_to(&core.link_down(SteadyTime::START + PULL_TIMEOUT + SECOND, LinkId(2))),
+        []
+    );
+    assert_eq!(
+        pulls_to(&core.tick(SteadyTime::START + PULL_TIMEOUT + AVOID_FOR)),
+        [LinkId(1)]
+    );
 }
 
 #[test]
 fn a_slow_peers_late_answer_is_stored_and_the_pull_continues() {
     let (mut core, link) = linked(&[], &[(1, 2000)]);
     assert_eq!(
-        core.tick(PULL_TIMEOUT).len(),
+        core.tick(SteadyTime::START + PULL_TIMEOUT).len(),
         1,
         "a vector, and nobody else to ask"
     );
@@ -219,7 +243,7 @@ fn a_slow_peers_late_answer_is_stored_and_the_pull_continues() {
         events: (1..=1024).map(|seq| event(&origin(1), seq)).collect(),
         held: 2000,
     };
-    let effects = core.receive(PULL_TIMEOUT + SECOND, link, range);
+    let effects = core.receive(SteadyTime::START + PULL_TIMEOUT + SECOND, link, range);
     let next = PeerFrame::Pull {
         origin: origin(1),
         after: 1024,
@@ -232,28 +256,28 @@ fn a_slow_peers_late_answer_is_stored_and_the_pull_continues() {
 #[test]
 fn events_that_the_store_refused_are_asked_for_again() {
     let (mut core, link) = linked(&[], &[]);
-    let Some(Effect::Ingest(events)) = core.receive(SECOND, link, push([1])).pop() else {
+    let Some(Effect::Ingest(events)) = core.receive(NOW, link, push([1])).pop() else {
         panic!("not handed to the store");
     };
-    core.refused(SECOND, &events);
+    core.refused(NOW, &events);
     let pull = PeerFrame::Pull {
         origin: origin(1),
         after: 0,
         limit: BATCH_EVENTS_MAX as u32,
     };
-    assert!(!frames(core.tick(SECOND)).contains(&pull));
-    assert!(frames(core.tick(SECOND + REFUSED_PAUSE)).contains(&pull));
+    assert!(!frames(core.tick(NOW)).contains(&pull));
+    assert!(frames(core.tick(NOW + REFUSED_PAUSE)).contains(&pull));
 }
 
 #[test]
 fn commits_that_the_replication_core_missed_are_not_pushed() {
     let (mut core, link) = linked(&[], &[]);
-    core.committed(SECOND, &[event(&origin(0), 1)]);
+    core.committed(NOW, &[event(&origin(0), 1)]);
     // The store also commits events 2 and 3, but nobody calls `committed` for them. In a running node, this happens
     // when the queue of commits is full.
-    assert_eq!(core.committed(SECOND, &[event(&origin(0), 4)]), []);
+    assert_eq!(core.committed(NOW, &[event(&origin(0), 4)]), []);
     assert_eq!(core.lag(link), Some(4));
-    core.caught_up(SECOND, &vector(&[(0, 5)]));
+    core.caught_up(NOW, &vector(&[(0, 5)]));
     assert_eq!(core.lag(link), Some(5));
     assert_eq!(
         core.recent.bytes(),
@@ -264,13 +288,13 @@ fn commits_that_the_replication_core_missed_are_not_pushed() {
 #[test]
 fn a_gap_reported_by_the_store_is_pulled_at_once() {
     let (mut core, link) = linked(&[], &[]);
-    core.receive(SECOND, link, push([1, 2, 3]));
+    core.receive(NOW, link, push([1, 2, 3]));
     let pull = PeerFrame::Pull {
         origin: origin(1),
         after: 0,
         limit: BATCH_EVENTS_MAX as u32,
     };
-    assert_eq!(frames(core.gap(SECOND, &origin(1))), [pull]);
+    assert_eq!(frames(core.gap(NOW, &origin(1))), [pull]);
 }
 
 #[test]
@@ -281,7 +305,7 @@ fn a_node_notices_when_a_peer_holds_more_of_its_log_than_itself() {
         linked: vec![],
     };
     assert_eq!(
-        core.receive(SECOND, link, frame),
+        core.receive(NOW, link, frame),
         [Effect::OwnLogIsBehind {
             held: 5,
             peer_holds: 9
@@ -330,11 +354,11 @@ fn invalid_frames_from_a_peer_change_nothing() {
             held: u64::MAX,
         },
     ] {
-        assert_eq!(core.receive(SECOND, link, frame.clone()), [], "{frame:?}");
-        assert_eq!(core.receive(SECOND, LinkId(9), frame), []);
+        assert_eq!(core.receive(NOW, link, frame.clone()), [], "{frame:?}");
+        assert_eq!(core.receive(NOW, LinkId(9), frame), []);
     }
-    assert_eq!(frames(core.committed(SECOND, &[event(&origin(0), 6)])), []);
-    core.tick(SECOND * 100);
+    assert_eq!(frames(core.committed(NOW, &[event(&origin(0), 6)])), []);
+    core.tick(NOW + 99 * SECOND);
 }
 
 #[test]
@@ -346,11 +370,11 @@ fn a_peer_that_asks_too_much_at_once_waits() {
         limit: u32::MAX,
     };
     let reads = (0..50)
-        .flat_map(|_| core.receive(SECOND, link, ask.clone()))
+        .flat_map(|_| core.receive(NOW, link, ask.clone()))
         .count();
     assert_eq!(reads, READS_MAX);
-    core.served(SECOND, link, origin(0), 0, vec![event(&origin(0), 1)]);
-    assert_eq!(core.receive(SECOND, link, ask).len(), 1);
+    core.served(NOW, link, origin(0), 0, vec![event(&origin(0), 1)]);
+    assert_eq!(core.receive(NOW, link, ask).len(), 1);
 }
 
 #[test]
@@ -421,26 +445,26 @@ fn events_are_pushed_once_before_the_nodes_own_disk_has_stored_them() {
     let push = PeerFrame::Push {
         events: vec![new.clone()],
     };
-    let pushed = core.written(SECOND, std::slice::from_ref(&new));
+    let pushed = core.written(NOW, std::slice::from_ref(&new));
     assert_eq!(frames(pushed), [push]);
     // The peer may store the event before this node does. This node must not conclude that its own log was restored to
     // an earlier state.
     let stored = PeerFrame::Stored {
         held: vector(&[(0, 1)]),
     };
-    assert_eq!(core.receive(SECOND, link, stored), []);
+    assert_eq!(core.receive(NOW, link, stored), []);
     let vector = PeerFrame::Vector {
         held: vector(&[(0, 1)]),
         linked: vec![],
     };
-    assert_eq!(core.receive(SECOND, link, vector), []);
+    assert_eq!(core.receive(NOW, link, vector), []);
     let acknowledged = Acknowledged {
         origin: origin(0),
         up_to: 1,
         copies: 2,
     };
     assert_eq!(
-        core.committed(SECOND, &[new]),
+        core.committed(NOW, &[new]),
         [Effect::Acknowledge(acknowledged)]
     );
 }
@@ -448,21 +472,21 @@ fn events_are_pushed_once_before_the_nodes_own_disk_has_stored_them() {
 #[test]
 fn a_peers_own_event_counts_as_a_copy_only_after_its_confirmation() {
     let (mut core, link) = linked(&[], &[]);
-    core.receive(SECOND, link, push([1]));
-    core.committed(SECOND, &[event(&origin(1), 1)]);
+    core.receive(NOW, link, push([1]));
+    core.committed(NOW, &[event(&origin(1), 1)]);
     assert_eq!(core.copies(&origin(1), 1), (1, false));
     let stored = PeerFrame::Stored {
         held: vector(&[(1, 1)]),
     };
-    core.receive(SECOND, link, stored);
+    core.receive(NOW, link, stored);
     assert_eq!(core.copies(&origin(1), 1), (2, false));
 }
 
 #[test]
 fn after_a_new_origin_the_node_pulls_its_uncommitted_events_from_peers() {
     let (mut core, link) = linked(&[(0, 5)], &[(0, 5)]);
-    core.written(SECOND, &[event(&origin(0), 6)]);
-    core.begin_origin(SECOND, origin(8));
+    core.written(NOW, &[event(&origin(0), 6)]);
+    core.begin_origin(NOW, origin(8));
     // This node has started a new log before it could commit event 6 of its old one. But the peer has stored event 6,
     // so this node now pulls it, like an event of another node.
     let frame = PeerFrame::Vector {
@@ -474,5 +498,5 @@ fn after_a_new_origin_the_node_pulls_its_uncommitted_events_from_peers() {
         after: 5,
         limit: BATCH_EVENTS_MAX as u32,
     };
-    assert_eq!(frames(core.receive(SECOND, link, frame)), [pull]);
+    assert_eq!(frames(core.receive(NOW, link, frame)), [pull]);
 }

@@ -16,6 +16,7 @@ use chat_protocol::fact::{Author, Change, Fact};
 use chat_protocol::peer::{Hello, PeerFrame};
 use chat_protocol::presence::{PresenceChanges, PresencePlace};
 use chat_protocol::stats::NodeInfo;
+use chat_protocol::time::SteadyTime;
 use chat_protocol::{Origin, Ts, VersionVector};
 use tokio::sync::oneshot;
 
@@ -23,7 +24,7 @@ use crate::accounts::account_store::{AccountStore, DecideError, FactLog};
 use crate::cluster::common::fact_sync::{self, FACTS_READ};
 use crate::cluster::common::known_nodes::KnownNodes;
 use crate::cluster::common::soft_sync::BeatTimer;
-use crate::cluster::replication::{LinkId, Moment};
+use crate::cluster::replication::LinkId;
 use crate::replicator::{
     KnownNames, Later, PeerSearch, PeerState, Readiness, Replicator, Surroundings, Typist, Verdict,
     survey, writers_of,
@@ -90,7 +91,7 @@ pub struct AccountProcess {
     running: Vec<Pin<Box<dyn Future<Output = Finished>>>>,
     output: Vec<AccountOutput>,
     beat_timer: BeatTimer,
-    next_tick: Moment,
+    next_tick: SteadyTime,
     /// True if this node has new account facts, and has not told its peers yet.
     has_news: bool,
     pub readiness: Readiness,
@@ -197,7 +198,7 @@ impl AccountProcess {
             running: Vec::new(),
             output: Vec::new(),
             beat_timer: BeatTimer::default(),
-            next_tick: Moment::ZERO,
+            next_tick: SteadyTime::START,
             has_news: false,
             readiness: Readiness::new(provenance),
             state: match provenance {
@@ -213,7 +214,7 @@ impl AccountProcess {
     pub fn catch_up(
         &mut self,
         name: &str,
-        uptime: Moment,
+        uptime: SteadyTime,
         search: PeerSearch,
         peer_states: &[PeerState],
     ) {
@@ -229,7 +230,7 @@ impl AccountProcess {
             search: Some(search),
             ..survey(&self.peers, &facts, peer_states, &names)
         };
-        match self.readiness.judge(uptime, &around) {
+        match self.readiness.judge(uptime.since_start(), &around) {
             Verdict::Wait(_) => return,
             Verdict::Unconfirmed => {}
             Verdict::Ready => {
@@ -271,7 +272,7 @@ impl AccountProcess {
         self.send(link, self.beat());
     }
 
-    pub fn link_down(&mut self, uptime: Moment, link: LinkId) {
+    pub fn link_down(&mut self, uptime: SteadyTime, link: LinkId) {
         if let Some(origin) = self.links.remove(&link) {
             lock(&self.peers.nodes).link_down(uptime, link, &origin);
         }
@@ -310,7 +311,7 @@ impl AccountProcess {
 
     /// Continues all operations of the account store, and calls `tick` if it is due. `uptime` is the time since the
     /// start of the process.
-    pub fn step(&mut self, uptime: Moment) -> Vec<AccountOutput> {
+    pub fn step(&mut self, uptime: SteadyTime) -> Vec<AccountOutput> {
         let mut context = Context::from_waker(Waker::noop());
         for mut operation in std::mem::take(&mut self.running) {
             match operation.as_mut().poll(&mut context) {
@@ -326,7 +327,7 @@ impl AccountProcess {
     }
 
     /// Does the periodic work of a real node: tells the peers which facts this node has.
-    fn tick(&mut self, uptime: Moment) {
+    fn tick(&mut self, uptime: SteadyTime) {
         if self.beat_timer.take_due(uptime, self.has_news) {
             self.has_news = false;
             let links: Vec<LinkId> = self.links.keys().copied().collect();

@@ -4,9 +4,7 @@
 use std::time::Duration;
 
 use chat_common::rng::Rng;
-use chat_protocol::time_units::{DAY_US, HOUR_US};
-
-use crate::cluster::replication::Moment;
+use chat_protocol::time::{DAY, HOUR, micros};
 
 /// A restore from a backup that lasts longer than this has late peers.
 const LATE_FROM: Duration = Duration::from_secs(3);
@@ -41,13 +39,13 @@ pub enum Fault {
     /// The node loses its data folder, and starts as a new one.
     Empty { node: usize },
     /// The node is off while the others go on. Then `days` pass, and it returns without reaching them at first.
-    LongAbsence { node: usize, days: i64 },
+    LongAbsence { node: usize, days: u32 },
 }
 
 /// A fault with its start and duration.
 #[derive(Clone, Debug)]
 pub struct PlannedFault {
-    pub at: Moment,
+    pub at: Duration,
     pub lasts: Duration,
     pub fault: Fault,
 }
@@ -57,8 +55,8 @@ pub struct PlannedFault {
 pub fn plan(
     chance: &mut Rng,
     nodes: usize,
-    from: Moment,
-    to: Moment,
+    from: Duration,
+    to: Duration,
     has_absences: bool,
 ) -> Vec<PlannedFault> {
     let count = 2 + chance.below(6);
@@ -85,7 +83,14 @@ pub fn plan(
             8 => Fault::DiskFull { node },
             9 | 10 => Fault::ClockJump {
                 node,
-                us: *chance.pick(&[-HOUR_US, -5_000_000, -200_000, 200_000, 5_000_000, DAY_US]),
+                us: *chance.pick(&[
+                    -micros(HOUR),
+                    -5_000_000,
+                    -200_000,
+                    200_000,
+                    5_000_000,
+                    micros(DAY),
+                ]),
                 restart: chance.one_in(2),
             },
             _ => {

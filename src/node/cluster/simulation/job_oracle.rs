@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use chat_protocol::VersionVector;
 
-use crate::cluster::replication::{LinkId, Moment};
+use crate::cluster::replication::LinkId;
 
 /// A node has to notice a pause of this length.
 const LONG_PAUSE: Duration = Duration::from_millis(3_200);
@@ -36,11 +36,11 @@ pub struct Verdicts {
 
 #[derive(Clone, Default)]
 struct Watched {
-    checked_at: Moment,
+    checked_at: Duration,
     has_sent: bool,
     /// The data that a majority had when the node started or woke up.
     missed: Holdings,
-    patient_until: Moment,
+    patient_until: Duration,
     /// The errors that its clock has had, in hours.
     clock_errors: BTreeSet<i64>,
 }
@@ -62,7 +62,7 @@ impl JobOracle {
         }
     }
 
-    pub fn started(&mut self, node: usize, now: Moment, all: &[Holdings]) {
+    pub fn started(&mut self, node: usize, now: Duration, all: &[Holdings]) {
         let missed = self.of_majority(all);
         let watched = &mut self.nodes[node];
         watched.missed = missed;
@@ -90,7 +90,7 @@ impl JobOracle {
     pub fn check(
         &mut self,
         node: usize,
-        now: Moment,
+        now: Duration,
         all: &[Holdings],
         does: &Verdicts,
     ) -> Option<&'static str> {

@@ -10,7 +10,7 @@ use std::time::Duration;
 use chat_common::rng::Rng;
 use chat_protocol::peer::PeerFrame;
 
-use crate::cluster::replication::{LinkId, Moment};
+use crate::cluster::replication::LinkId;
 
 /// Time without any data after which a node closes a link.
 const NOTICED_AFTER: Duration = Duration::from_secs(5);
@@ -26,8 +26,8 @@ pub enum Arrival {
 struct Endpoint {
     other: usize,
     link: LinkId,
-    last_heard: Moment,
-    last_arrival: Moment,
+    last_heard: Duration,
+    last_arrival: Duration,
 }
 
 #[derive(Default)]
@@ -37,8 +37,8 @@ pub struct Network {
     /// Percentage of lost frames. Above zero, frames are also duplicated and reordered.
     pub loss: u64,
     ends: BTreeMap<(usize, usize), Endpoint>,
-    in_transit: BTreeMap<(Moment, u64), (usize, Arrival)>,
-    next_try: BTreeMap<(usize, usize), Moment>,
+    in_transit: BTreeMap<(Duration, u64), (usize, Arrival)>,
+    next_try: BTreeMap<(usize, usize), Duration>,
     last_number: u64,
 }
 
@@ -62,7 +62,7 @@ impl Network {
     /// Sends `frame` over a link of the node `from`. The network may lose the frame.
     pub fn send(
         &mut self,
-        now: Moment,
+        now: Duration,
         chance: &mut Rng,
         from: usize,
         link: LinkId,
@@ -104,7 +104,12 @@ impl Network {
 
     /// Returns everything that arrives up to `now`, in order. `is_up` says which nodes run. Pings are not simulated: a
     /// link stays alive as long as the other node runs and the network is not cut.
-    pub fn step(&mut self, now: Moment, chance: &mut Rng, is_up: &[bool]) -> Vec<(usize, Arrival)> {
+    pub fn step(
+        &mut self,
+        now: Duration,
+        chance: &mut Rng,
+        is_up: &[bool],
+    ) -> Vec<(usize, Arrival)> {
         for ((at, other), end) in &mut self.ends {
             if is_up[*other] && !self.cut.contains(&(*other, *at)) {
                 end.last_heard = now;
@@ -132,7 +137,7 @@ impl Network {
 
     /// Closes a node's end of a link if the node has received nothing for `NOTICED_AFTER`, or if the other end is
     /// closed.
-    fn give_up(&mut self, now: Moment) -> Vec<(usize, Arrival)> {
+    fn give_up(&mut self, now: Duration) -> Vec<(usize, Arrival)> {
         let silent: Vec<(usize, usize)> = self
             .ends
             .iter()
@@ -156,7 +161,7 @@ impl Network {
         downs
     }
 
-    fn dial(&mut self, now: Moment, chance: &mut Rng, is_up: &[bool]) -> Vec<(usize, Arrival)> {
+    fn dial(&mut self, now: Duration, chance: &mut Rng, is_up: &[bool]) -> Vec<(usize, Arrival)> {
         let mut ups = Vec::new();
         for a in 0..is_up.len() {
             for b in a + 1..is_up.len() {

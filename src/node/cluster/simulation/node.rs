@@ -6,13 +6,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use chat_common::rng::Rng;
+use chat_protocol::time::{SteadyTime, micros};
 use chat_protocol::{Event, Origin, Seq, Ts};
 use tokio::sync::oneshot;
 
 use super::accounts::{AccountOutput, AccountProcess};
-use crate::clock::{ClockRecord, Discipline, OWN_LOG_AHEAD_US, Steps};
+use crate::clock::{ClockRecord, Discipline, OWN_LOG_AHEAD, Steps};
 use crate::cluster::common::known_nodes::KnownNodes;
-use crate::cluster::replication::{Effect, LinkId, Moment, Replication};
+use crate::cluster::replication::{Effect, LinkId, Replication};
 use crate::store::provenance::Provenance;
 use crate::store::simulated::{SimulatedDisk, SimulatedStore};
 use crate::store::{Clock, Committed, Ingested, ManualClock, NewEvent, StoreError, WriteReceipt};
@@ -28,7 +29,7 @@ enum Request {
 
 /// A transaction that the disk is writing.
 struct Transaction {
-    commits_at: Moment,
+    commits_at: Duration,
     /// The node's time when the transaction began. The oracle, which checks the nodes, compares the events' timestamps
     /// with this time.
     begun: Ts,
@@ -58,14 +59,14 @@ pub struct Process {
     pub store: SimulatedStore,
     pub core: Replication,
     pub accounts: AccountProcess,
-    pub started: Moment,
+    pub started: Duration,
     requests: VecDeque<Request>,
     transaction: Option<Transaction>,
     wants_new_origin: bool,
-    /// Writers who wait until enough nodes have stored their event. The `Moment` is the deadline for the answer to a
+    /// Writers who wait until enough nodes have stored their event. The `Duration` is the deadline for the answer to a
     /// retried write. For a first attempt, the replication core enforces the deadline.
-    pub waiting: Vec<(AttemptId, WriteReceipt, Moment)>,
-    next_tick: Moment,
+    pub waiting: Vec<(AttemptId, WriteReceipt, Duration)>,
+    next_tick: Duration,
 }
 
 pub struct Node {
@@ -78,7 +79,7 @@ pub struct Node {
     /// had when the process started.
     clock_error: i64,
     /// How much true time has passed while all nodes were off, in microseconds.
-    pub skipped_us: i64,
+    pub skipped: Duration,
     pub discipline: Discipline,
     clock_record: Option<ClockRecord>,
     pub process: Option<Process>,
@@ -94,8 +95,8 @@ const FIRST_CONTACT_MAX: Duration = Duration::from_millis(500);
 /// The true time at the start of the simulation.
 pub const START: Ts = Ts(1_763_800_000_000_000);
 
-pub fn true_time(now: Moment) -> Ts {
-    Ts(START.0 + now.as_micros() as i64)
+pub fn true_time(now: Duration) -> Ts {
+    START + now
 }
 
 impl Node {
@@ -106,7 +107,7 @@ impl Node {
             clock: Arc::new(ManualClock::at(START)),
             wall_error: 0,
             clock_error: 0,
-            skipped_us: 0,
+            skipped: Duration::ZERO,
             discipline: Discipline::default(),
             clock_record: None,
             process: None,
@@ -115,7 +116,7 @@ impl Node {
         }
     }
 
-    pub fn start(&mut self, now: Moment) {
+    pub fn start(&mut self, now: Duration) {
         self.clock_error = self.wall_error;
         self.discipline = Discipline::default();
         self.tick_clock(now);
@@ -179,18 +180,18 @@ impl Node {
     pub fn stop_monotonic_clock(&mut self, time: Duration) {
         if let Some(process) = &mut self.process {
             process.started += time;
-            self.clock_error -= time.as_micros() as i64;
+            self.clock_error -= micros(time);
         }
     }
 
     /// Returns what the machine's clock shows.
-    pub fn wall(&self, now: Moment) -> Ts {
-        Ts(true_time(now).0 + self.skipped_us + self.wall_error)
+    pub fn wall(&self, now: Duration) -> Ts {
+        true_time(now + self.skipped).shifted(self.wall_error)
     }
 
-    pub fn tick_clock(&self, now: Moment) {
+    pub fn tick_clock(&self, now: Duration) {
         self.clock
-            .set(Ts(true_time(now).0 + self.skipped_us + self.time_error()));
+            .set(true_time(now + self.skipped).shifted(self.time_error()));
     }
 
     /// Returns how far the node's time is ahead of the true one, in microseconds.
@@ -205,7 +206,7 @@ impl Node {
     }
 
     /// Adjusts the clock to the wall clock and to other nodes' clocks, as the driver of a real node does.
-    pub fn update_clock(&mut self, now: Moment, others: &[(String, i64)]) {
+    pub fn update_clock(&mut self, now: Duration, others: &[(String, i64)]) {
         let Some(process) = &mut self.process else {
             return;
         };
@@ -216,14 +217,14 @@ impl Node {
             self.discipline.record_machine(node, node);
         }
         // A run is too short for the real wait.
-        self.discipline.set_step_wait(Moment::from_secs(1));
+        self.discipline.set_step_wait(Duration::from_secs(1));
         self.discipline.follow(moment, self.wall_error - own);
         self.discipline.correct(moment);
         process.store.set_peer_lead(self.discipline.peer_lead_us());
         let own = self.clock_error + self.discipline.slewed_us();
-        let time = true_time(now).0 + self.skipped_us + own + self.discipline.correction_us();
-        let ahead = process.store.last_written().0 - time;
-        if ahead > OWN_LOG_AHEAD_US && self.discipline.may_date_earlier(moment, false) {
+        let time = true_time(now + self.skipped).shifted(own + self.discipline.correction_us());
+        let ahead = process.store.last_written().since(time);
+        if ahead > OWN_LOG_AHEAD && self.discipline.may_date_earlier(moment, false) {
             process.renew_origin();
         }
     }
@@ -239,8 +240,8 @@ impl Process {
     }
 
     /// Returns the time since the start of the process. The replication core uses it as its clock.
-    pub fn uptime(&self, now: Moment) -> Moment {
-        now - self.started
+    pub fn uptime(&self, now: Duration) -> SteadyTime {
+        SteadyTime::after_start(now - self.started)
     }
 
     pub fn renew_origin(&mut self) {
@@ -249,7 +250,12 @@ impl Process {
 
     /// Advances the time: ends the running transaction if its commit time has come, begins the next one, and tells the
     /// replication core the time.
-    pub fn step(&mut self, now: Moment, chance: &mut Rng, disk_fails: bool) -> Vec<ProcessOutput> {
+    pub fn step(
+        &mut self,
+        now: Duration,
+        chance: &mut Rng,
+        disk_fails: bool,
+    ) -> Vec<ProcessOutput> {
         let mut said = Vec::new();
         if self
             .transaction
@@ -263,7 +269,7 @@ impl Process {
         let output = self.accounts.step(uptime);
         said.extend(output.into_iter().map(ProcessOutput::Account));
         // A node waits briefly for the other nodes' clocks before it serves clients.
-        let serves = self.core.has_peers() || self.uptime(now) >= FIRST_CONTACT_MAX;
+        let serves = self.core.has_peers() || self.uptime(now).since_start() >= FIRST_CONTACT_MAX;
         if serves
             && self.transaction.is_none()
             && (!self.requests.is_empty() || self.wants_new_origin || self.has_fact_writes())
@@ -289,7 +295,7 @@ impl Process {
 
     fn begin_transaction(
         &mut self,
-        now: Moment,
+        now: Duration,
         chance: &mut Rng,
         disk_fails: bool,
         said: &mut Vec<ProcessOutput>,
@@ -345,7 +351,7 @@ impl Process {
 
     fn finish_transaction(
         &mut self,
-        now: Moment,
+        now: Duration,
         transaction: Transaction,
         said: &mut Vec<ProcessOutput>,
     ) {
@@ -402,7 +408,7 @@ impl Process {
     /// Reads the events that a peer has requested. The replication core then sends them.
     pub fn read_range(
         &mut self,
-        now: Moment,
+        now: Duration,
         link: LinkId,
         origin: &Origin,
         after: Seq,

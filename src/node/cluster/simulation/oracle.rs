@@ -3,8 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use chat_protocol::limits::CLOCK_AHEAD_MAX_US;
+use chat_protocol::limits::CLOCK_AHEAD_MAX;
 use chat_protocol::server::{Message, Place};
+use chat_protocol::time::micros;
 use chat_protocol::{Body, Event, MessageId, Nonce, Origin, RoomKey, Seq, Ts, Uid, VersionVector};
 
 use super::world::World;
@@ -104,9 +105,9 @@ impl Oracle {
         clock_error: i64,
         committed: &[Committed],
     ) -> Vec<String> {
-        self.clocks_were_wrong |= clock_error.abs() > CLOCK_AHEAD_MAX_US / 2;
+        self.clocks_were_wrong |= clock_error.abs() > micros(CLOCK_AHEAD_MAX / 2);
         let mut wrong = Vec::new();
-        let counting = ..=written.0 + CLOCK_AHEAD_MAX_US;
+        let counting = ..=(written + CLOCK_AHEAD_MAX).0;
         let seen = self.seen[node].range(counting).next_back().copied();
         for item in committed {
             let event = &item.event;

@@ -1,6 +1,8 @@
 //! Simulated owners, administrators, members and guests, who make decisions such as promoting or removing each other.
 //! Each decision is submitted to one node, and is allowed by the ranks that this node has stored.
 
+use std::time::Duration;
+
 use chat_common::rng::Rng;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::{Author, Change, PasswordHash, Rank, RoomRole, TicketId, TicketPurpose};
@@ -13,8 +15,8 @@ const PEOPLE: [&str; 7] = ["olga", "dora", "anna", "adam", "bob", "carol", "kim"
 /// The names that open rooms have and get.
 pub const ROOM_NAMES: [&str; 5] = ["ops", "dev", "plans", "design", "art"];
 
-/// How long a ticket is valid, in microseconds. The time is so short that tickets expire during the simulation.
-const TICKET_US: i64 = 10_000_000;
+/// How long a ticket is valid. The time is so short that tickets expire during the simulation.
+const TICKET_VALID: Duration = Duration::from_secs(10);
 
 pub fn uid(name: &str) -> Uid {
     Uid::parse(&format!("uid{name}")).unwrap()
@@ -113,7 +115,7 @@ pub fn random_decision(
         6 => Change::Ticket {
             id: TicketId(format!("{:x}", chance.next_u64())),
             purpose: TicketPurpose::Invite { rooms: Vec::new() },
-            expires: Ts(now.0 + TICKET_US),
+            expires: now + TICKET_VALID,
             uses: 2,
         },
         7 if authority == Rank::Owner => Change::Access {

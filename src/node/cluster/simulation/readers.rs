@@ -2,11 +2,11 @@
 //! which says which events the reader already has.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use chat_protocol::server::{Message, MessageUpdate};
 use chat_protocol::{MessageId, RoomKey, VersionVector};
 
-use crate::cluster::replication::Moment;
 use crate::store::{Committed, Outcome, Reader as StoreReader};
 
 /// Number of missed messages that a reader fetches at once.
@@ -27,7 +27,7 @@ pub struct Reader {
     pub since: VersionVector,
     pub messages: BTreeMap<MessageId, Message>,
     pub state: ReaderState,
-    pub moves_at: Moment,
+    pub moves_at: Duration,
     /// Errors in what the nodes have sent to this reader.
     pub violations: Vec<String>,
 }
@@ -39,7 +39,7 @@ impl Reader {
             since: VersionVector::new(),
             messages: BTreeMap::new(),
             state: ReaderState::Disconnected,
-            moves_at: Moment::ZERO,
+            moves_at: Duration::ZERO,
             violations: Vec::new(),
         }
     }

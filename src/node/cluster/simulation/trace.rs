@@ -1,6 +1,6 @@
 //! Records as text what happens in a simulated cluster, for the person who examines a failed check.
 
-use crate::cluster::replication::Moment;
+use std::time::Duration;
 
 /// Maximum number of lines; the oldest are dropped, because the last ones are the most useful.
 const LINES_MAX: usize = 4_000;
@@ -11,7 +11,7 @@ pub struct Trace {
 }
 
 impl Trace {
-    pub fn record(&mut self, now: Moment, line: impl FnOnce() -> String) {
+    pub fn record(&mut self, now: Duration, line: impl FnOnce() -> String) {
         if self.lines.len() == LINES_MAX {
             self.lines.pop_front();
         }

@@ -19,7 +19,7 @@ use super::readers::{Reader, ReaderState};
 use super::trace::Trace;
 use super::writers::{Writer, rooms};
 use crate::cluster::replication::limits::COPIES_WAIT;
-use crate::cluster::replication::{Acknowledged, Effect, Moment};
+use crate::cluster::replication::{Acknowledged, Effect};
 use crate::store::simulated::{DiskSnapshot, chosen};
 use crate::store::{Committed, WriteReceipt};
 
@@ -51,7 +51,7 @@ const FAULTS_DURATION: Duration = Duration::from_secs(16);
 pub const CONVERGES_WITHIN: Duration = Duration::from_secs(30);
 
 pub struct World {
-    pub now: Moment,
+    pub now: Duration,
     pub rng: Rng,
     pub nodes: Vec<Node>,
     frozen: Vec<bool>,
@@ -60,7 +60,7 @@ pub struct World {
     plan: Vec<PlannedFault>,
     active_faults: Vec<PlannedFault>,
     snapshots: BTreeMap<usize, DiskSnapshot>,
-    snapshot_at: Moment,
+    snapshot_at: Duration,
     /// A restored node that has let nobody in yet, and the facts that it must have before it does.
     restored: Option<(usize, chat_protocol::VersionVector)>,
     /// Frames and other link events for frozen processes, which get them when they continue.
@@ -69,7 +69,7 @@ pub struct World {
     pub readers: Vec<Reader>,
     messages: Vec<(MessageId, RoomKey)>,
     /// The time of the next simulated decision about a person, such as a removal from the chat.
-    next_decision_at: Moment,
+    next_decision_at: Duration,
     pub oracle: Oracle,
     pub fact_oracle: FactOracle,
     job_oracle: JobOracle,
@@ -102,7 +102,7 @@ impl World {
     /// Creates nodes without faults and without users, for tests that say step by step what happens.
     pub fn quiet(count: usize, rng: Rng) -> World {
         World {
-            now: Moment::ZERO,
+            now: Duration::ZERO,
             nodes: (0..count).map(Node::new).collect(),
             frozen: vec![false; count],
             disk_full: vec![false; count],
@@ -116,7 +116,7 @@ impl World {
             writers: Vec::new(),
             readers: Vec::new(),
             messages: Vec::new(),
-            next_decision_at: Moment::ZERO,
+            next_decision_at: Duration::ZERO,
             oracle: Oracle::new(count),
             fact_oracle: FactOracle::new(count),
             job_oracle: JobOracle::new(count),
@@ -203,7 +203,8 @@ impl World {
         let process = self.nodes[node].process.as_ref();
         // A starting node waits briefly for the other nodes' clocks before it serves clients. So it compares the clocks
         // in each step.
-        let is_new = process.is_some_and(|process| process.uptime(self.now) < CLOCKS_KNOWN_AFTER);
+        let is_new = process
+            .is_some_and(|process| process.uptime(self.now).since_start() < CLOCKS_KNOWN_AFTER);
         if is_new || self.now.as_millis().is_multiple_of(CLOCK_INTERVAL_MS) {
             self.compare_clocks(node);
         }

@@ -8,7 +8,6 @@ use std::time::Duration;
 use chat_common::rng::Rng;
 use chat_protocol::{Body, MessageId, Nonce, RoomKey, RoomName, Text, Ts, Uid, UserName};
 
-use crate::cluster::replication::Moment;
 use crate::store::NewEvent;
 
 /// If a writer gets no response within this time, it sends the event again.
@@ -19,7 +18,7 @@ pub struct PendingWrite {
     pub new_event: NewEvent,
     /// The number of the last attempt.
     pub attempt: u64,
-    pub retry_at: Moment,
+    pub retry_at: Duration,
 }
 
 pub struct Writer {
@@ -28,7 +27,7 @@ pub struct Writer {
     count: u32,
     attempts: u64,
     pub pending: Option<PendingWrite>,
-    pub next_at: Moment,
+    pub next_at: Duration,
     /// For each room, the latest timestamp among the writer's acknowledged events. The writer's next event there must
     /// get a later one.
     seen: BTreeMap<RoomKey, Ts>,
@@ -46,7 +45,7 @@ impl Writer {
             count: 0,
             attempts: 0,
             pending: None,
-            next_at: Moment::ZERO,
+            next_at: Duration::ZERO,
             seen: BTreeMap::new(),
         }
     }
@@ -102,7 +101,7 @@ impl Writer {
     /// none is pending.
     pub fn attempt(
         &mut self,
-        now: Moment,
+        now: Duration,
         chance: &mut Rng,
         known: &[(MessageId, RoomKey)],
     ) -> Option<(u64, NewEvent)> {
@@ -128,14 +127,14 @@ impl Writer {
     }
 
     /// Postpones the pending event after a temporary refusal; the next attempt goes to a random node.
-    pub fn postpone(&mut self, at: Moment) {
+    pub fn postpone(&mut self, at: Duration) {
         if let Some(open) = &mut self.pending {
             open.retry_at = at;
         }
     }
 
     /// Finishes the pending event after an acknowledgement or a permanent refusal.
-    pub fn finish(&mut self, next_at: Moment, acknowledged: Option<Ts>) -> Option<NewEvent> {
+    pub fn finish(&mut self, next_at: Duration, acknowledged: Option<Ts>) -> Option<NewEvent> {
         let open = self.pending.take()?;
         self.next_at = next_at;
         if let Some(ts) = acknowledged {

@@ -3,18 +3,19 @@
 
 use chat_common::lock::lock;
 use chat_protocol::VersionVector;
+use chat_protocol::time::SteadyTime;
 
 use super::{Driver, encode};
 use crate::cluster::common::fact_sync;
 use crate::cluster::common::soft_sync::beat;
-use crate::cluster::replication::{LinkId, Moment};
+use crate::cluster::replication::LinkId;
 
 impl Driver {
     /// Requests the account facts that a peer has and this node lacks. Holds back the peer's events until these facts
     /// have arrived.
     pub(in crate::cluster::mesh) fn handle_held_facts(
         &mut self,
-        now: Moment,
+        now: SteadyTime,
         link: LinkId,
         theirs: &VersionVector,
     ) {
@@ -58,7 +59,7 @@ impl Driver {
 
     /// Handles the peer frames that were held back because this node lacked account facts. A frame is released when
     /// these facts have arrived, or after a timeout.
-    pub(super) fn release_held_back_frames(&mut self, now: Moment) {
+    pub(super) fn release_held_back_frames(&mut self, now: SteadyTime) {
         if !self.peers.values().any(|peer| peer.fact_gate.is_closed()) {
             return;
         }

@@ -166,7 +166,7 @@ impl NatsDriver {
             peer.pong_at = now;
             peer.pings.measure(
                 sent,
-                now.as_micros() as u64,
+                now.since_start().as_micros() as u64,
                 theirs,
                 self.parts.node.clock(),
             );

@@ -4,11 +4,12 @@ use std::time::Duration;
 
 use chat_protocol::peer::PeerFrame;
 use chat_protocol::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};
+use chat_protocol::time::SteadyTime;
 
 use super::NatsDriver;
 use crate::cluster::common::snapshot_parts::SnapshotParts;
 use crate::cluster::common::soft_sync::beat;
-use crate::cluster::replication::{LinkId, Moment};
+use crate::cluster::replication::LinkId;
 
 /// Time after which an unanswered request for a peer's list of users counts as lost.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
@@ -19,7 +20,7 @@ const WAITING_MAX: usize = 4096;
 #[derive(Default)]
 pub struct PeerPresence {
     /// When this node requested the peer's list, if it has not arrived yet.
-    requested_at: Option<Moment>,
+    requested_at: Option<SteadyTime>,
     parts: SnapshotParts,
     /// The changes that have arrived since the request. Broadcasts can overtake the list, so these may be newer than it.
     waiting: Vec<PresenceChanges>,

@@ -12,12 +12,13 @@ use std::time::Duration;
 use chat_common::lock::lock;
 use chat_protocol::peer::{PeerFrame, Piece};
 use chat_protocol::soft::{SoftPage, SoftRow};
+use chat_protocol::time::SteadyTime;
 
 use super::{Delivery, NatsDriver, STORE_JOBS_MAX};
 use crate::cluster::common::soft_sync::{BEAT_INTERVAL, SOFT_ROWS_MAX, beat};
 use crate::cluster::common::store_requests::store_soft_page;
+use crate::cluster::replication::LinkId;
 use crate::cluster::replication::limits::PIECE_EVENTS;
-use crate::cluster::replication::{LinkId, Moment};
 
 /// A node has recent revisions only of its usual neighbour. So before it fetches many rows from another one, it waits this
 /// long for the usual one: after its own start, and after that neighbour has left. Broadcasts bring new rows meanwhile.
@@ -61,7 +62,7 @@ impl NatsDriver {
 
     /// Broadcasts the queued rows: at once if the node has reported a change, and otherwise in batches. Only read markers
     /// come without a report.
-    pub(super) fn send_soft_rows(&mut self, now: Moment) {
+    pub(super) fn send_soft_rows(&mut self, now: SteadyTime) {
         let is_reported = self.soft_changed.swap(false, Ordering::AcqRel);
         if is_reported {
             self.soft_rows_due = now;

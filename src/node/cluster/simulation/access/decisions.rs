@@ -1,5 +1,7 @@
 //! Random decisions about invitations, external members, sign-on, claims and names, each as a node would allow it.
 
+use std::time::Duration;
+
 use chat_common::rng::Rng;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::{Author, Change, ImportedPerson, Rank, TicketId, TicketPurpose};
@@ -10,7 +12,7 @@ use crate::accounts::facts::{Accounts, Occasion};
 use crate::cluster::simulation::people::{ROOM_NAMES, first_members, new_member, rank, uid};
 
 /// The time between two decisions.
-pub const STEP_US: i64 = 1_000;
+pub const STEP: Duration = Duration::from_millis(1);
 
 type Decided = Option<(Author, Vec<Change>)>;
 
@@ -89,7 +91,7 @@ fn by_administrator(
     chance: &mut Rng,
 ) -> Option<Vec<Change>> {
     let [room, name] = [(); 2].map(|()| RoomName::parse(chance.pick::<&str>(&ROOM_NAMES)).unwrap());
-    let until = chance.one_in(3).then_some(Ts(now.0 + 15 * STEP_US));
+    let until = chance.one_in(3).then_some(now + 15 * STEP);
     let is_closed = !accounts.access().is_open();
     let external = accounts.external(&uid);
     let invitation = ticket(TicketPurpose::Invite { rooms: Vec::new() }, now);

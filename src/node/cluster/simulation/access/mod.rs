@@ -17,7 +17,7 @@ use crate::support::sample_size::sample_size;
 use std::sync::Arc;
 
 const SEEDS: u32 = 300;
-const STEPS: i64 = 120;
+const STEPS: u32 = 120;
 
 struct Replica {
     origin: Origin,
@@ -58,7 +58,7 @@ fn run(seed: u64) -> Result<(), String> {
     nodes
         .iter_mut()
         .for_each(|node| drop(node.facts.add(sent.clone())));
-    for now in (1..=STEPS).map(|step| Ts(step * decisions::STEP_US)) {
+    for now in (1..=STEPS).map(|step| Ts(0) + step * decisions::STEP) {
         sent = chance.pick(&nodes).facts.all().to_vec();
         let node = &mut nodes[chance.below(3) as usize];
         node.facts.set_time(now);
@@ -83,7 +83,7 @@ fn run(seed: u64) -> Result<(), String> {
     let all = Vec::from_iter(nodes.iter().flat_map(|node| node.facts.all().to_vec()));
     for node in &mut nodes {
         node.facts.add(all.clone());
-        node.facts.set_time(Ts(STEPS * decisions::STEP_US));
+        node.facts.set_time(Ts(0) + STEPS * decisions::STEP);
     }
     if nodes
         .iter()

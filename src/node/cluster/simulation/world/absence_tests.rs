@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use chat_protocol::RoomName;
 use chat_protocol::fact::{Author, Change};
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::{DAY, micros};
 
 use super::World;
 use crate::cluster::simulation::faults::{Fault, PlannedFault};
@@ -97,7 +97,7 @@ fn a_node_that_starts_a_year_ahead_deletes_nothing_until_it_is_outvoted() {
     let story = |world: &mut World| {
         world.kill(1);
         world.kill(2);
-        world.nodes[2].wall_error = 365 * DAY_US;
+        world.nodes[2].wall_error = micros(365 * DAY);
         world.start(2);
         world.run_for(8 * SECOND);
         world.start(1);

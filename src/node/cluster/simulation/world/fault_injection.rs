@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 
 use super::World;
 use crate::cluster::simulation::faults::{Fault, PlannedFault};
@@ -106,10 +106,10 @@ impl World {
         self.job_oracle.disk_lost(node);
     }
 
-    fn return_after(&mut self, node: usize, days: i64) {
+    fn return_after(&mut self, node: usize, days: u32) {
         for other in 0..self.nodes.len() {
             self.kill(other);
-            self.nodes[other].skipped_us += days * DAY_US;
+            self.nodes[other].skipped += days * DAY;
         }
         let directions = (0..self.nodes.len()).map(|other| (node, other)).collect();
         self.active_faults.push(PlannedFault {

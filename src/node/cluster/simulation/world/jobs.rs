@@ -10,7 +10,7 @@ use chat_protocol::peer::PeerFrame;
 use super::World;
 use crate::clock::Discipline;
 use crate::cluster::common::soft_sync::announcement;
-use crate::cluster::replication::{LinkId, Moment};
+use crate::cluster::replication::LinkId;
 use crate::cluster::simulation::accounts::AccountProcess;
 use crate::cluster::simulation::job_oracle::{Holdings, Verdicts};
 use crate::cluster::simulation::network::Arrival;
@@ -29,7 +29,7 @@ const SOFT_ROWS_PER_CHECK: u64 = 8;
 pub(super) struct Jobs {
     progress: Progress,
     peers: BTreeMap<LinkId, Peer>,
-    next_check: Moment,
+    next_check: Duration,
     was_current: bool,
     pub verdicts: Verdicts,
 }
@@ -98,8 +98,12 @@ impl World {
     }
 
     /// Returns the node's uptime, if it runs.
-    fn heartbeat(&mut self, node: usize) -> Option<Moment> {
-        let uptime = self.nodes[node].process.as_ref()?.uptime(self.now);
+    fn heartbeat(&mut self, node: usize) -> Option<Duration> {
+        let uptime = self.nodes[node]
+            .process
+            .as_ref()?
+            .uptime(self.now)
+            .since_start();
         let wall = self.nodes[node].wall(self.now);
         self.jobs[node].progress.heartbeat(uptime, wall);
         Some(uptime)

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use chat_common::rng::Rng;
 use chat_protocol::fact::{Author, Change, Rank, RoomRole};
-use chat_protocol::time_units::HOUR_US;
+use chat_protocol::time::{HOUR, micros};
 use chat_protocol::{Body, Nonce, RoomKey, RoomName, Text, UserName};
 
 use super::World;
@@ -184,7 +184,7 @@ fn a_restored_node_lets_nobody_in_while_its_peers_are_late() {
 fn a_demoted_administrator_removes_nobody_on_a_cut_off_node_with_a_slow_clock() {
     let mut world = World::with_people(3);
     world.kill(2);
-    world.nodes[2].wall_error = -HOUR_US;
+    world.nodes[2].wall_error = -micros(HOUR);
     world.start(2);
     world.cut_off(&[2]);
     world.decide_as(0, "olga", rank("anna", Rank::Member));
