@@ -104,14 +104,14 @@ pub(crate) fn attempt_failed(state: &mut State, retry_in: Duration) {
 /// connection.
 pub fn stats_refused(state: &mut State, error: &ErrorFrame) {
     let wait_ms = error.retry_after_ms.unwrap_or(0).max(UPDATE_INTERVAL_MS);
-    let wait_us = i64::try_from(wait_ms.saturating_mul(1_000)).unwrap_or(i64::MAX);
+
     let until = if error.code.is_passing() {
-        state.now.0.saturating_add(wait_us)
+        state.now + Duration::from_millis(wait_ms)
     } else {
-        i64::MAX
+        Ts(i64::MAX)
     };
     state.monitor.subscription = None;
-    state.monitor.retry_at = Some(Ts(until));
+    state.monitor.retry_at = Some(until);
 }
 
 pub fn update_stats(state: &mut State, stats: Stats) {

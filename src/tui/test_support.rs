@@ -13,8 +13,9 @@ use chat_client::{ClientEvent, Command};
 use chat_fake_node::{FakeNode, Person};
 pub use chat_fake_node::{MORNING, named, origin, uid, with};
 use chat_protocol::server::{Message, RoomInfo, Sent, UserInfo};
+use chat_protocol::time::MINUTE;
 use chat_protocol::{
-    ClientFrame, HistoryRange, MessageId, Nonce, Re, RoomRef, ServerFrame, Ts, VersionVector,
+    ClientFrame, HistoryRange, MessageId, Nonce, Re, RoomRef, ServerFrame, VersionVector,
 };
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers, MouseEvent, MouseEventKind};
 use jiff::tz::TimeZone;
@@ -45,13 +46,13 @@ pub fn user(name: &str) -> UserInfo {
 /// Returns message number `n` of the lobby. Its timestamp is `n` minutes after [`MORNING`].
 pub fn message(n: u64, from: &str, text: &str) -> Message {
     let nonce = Nonce::parse(&format!("nonce{n}")).unwrap();
-    let minutes = i64::try_from(n).unwrap();
+    let minutes = u32::try_from(n).unwrap();
     Message {
         room: "lobby".to_owned(),
         id: MessageId::new(&uid(from), &nonce),
         from: from.to_owned(),
         uid: uid(from),
-        ts: Ts(MORNING.0 + minutes * 60_000_000),
+        ts: MORNING + minutes * MINUTE,
         origin: origin(),
         seq: n + 1,
         text: Some(text.to_owned()),
@@ -309,13 +310,13 @@ impl TestClient {
     }
 
     /// Lets this many seconds pass.
-    pub fn wait(&mut self, seconds: i64) {
+    pub fn wait(&mut self, seconds: u64) {
         // Advance the clock by at most ten seconds at once. After a larger jump of the clock, the client would assume
         // that the machine had slept.
-        let until = self.state.now.0 + seconds * 1_000_000;
-        while self.state.now.0 < until {
-            let next = until.min(self.state.now.0 + 10_000_000);
-            self.handle_event(TuiEvent::Tick(Ts(next)));
+        let until = self.state.now + Duration::from_secs(seconds);
+        while self.state.now < until {
+            let next = until.min(self.state.now + Duration::from_secs(10));
+            self.handle_event(TuiEvent::Tick(next));
         }
     }
 

@@ -111,9 +111,12 @@ pub(super) fn whoami(state: &mut State) -> Outcome {
     };
     let trip = match state.link {
         ConnectionState::Online {
-            round_trip_us: Some(us),
+            round_trip: Some(time),
             ..
-        } => format!("; a round trip takes {:.1} ms", us as f64 / 1000.0),
+        } => format!(
+            "; a round trip takes {:.1} ms",
+            time.as_micros() as f64 / 1000.0
+        ),
         _ => String::new(),
     };
     let text = sanitize_text(&format!("you are {name}; {connection}{trip}"), false);

@@ -1,5 +1,7 @@
 //! Performs the actions that keys trigger in the chat, while no dialog is open.
 
+use std::time::Duration;
+
 use super::submit::submit;
 use super::{back, completion, message_actions, switcher_list};
 use crate::commands;
@@ -19,8 +21,8 @@ use crate::threads::next_unread;
 use crate::urgent::alerts;
 use crate::writing::{editor, sending};
 
-/// A second Ctrl+C within this many microseconds quits.
-const DOUBLE_INTERRUPT_US: i64 = 2_000_000;
+/// A second Ctrl+C within this time quits.
+const DOUBLE_INTERRUPT: Duration = Duration::from_secs(2);
 
 /// Performs an action that a key or the room switcher requests.
 pub(crate) fn perform(state: &mut State, action: Action) -> Vec<Effect> {
@@ -203,13 +205,13 @@ pub(crate) fn interrupt_twice(state: &mut State) -> Vec<Effect> {
     let now = state.now;
     let again = state
         .interrupted
-        .is_some_and(|before| before.is_within(DOUBLE_INTERRUPT_US, now));
+        .is_some_and(|before| before.is_within_last(DOUBLE_INTERRUPT, now));
     if again {
         return vec![Effect::Quit];
     }
     state.interrupted = Some(now);
     let key = state.keys.first(Action::Interrupt);
     let word = format!("{} again quits", key.unwrap_or_default());
-    state.show_flash_for(DOUBLE_INTERRUPT_US, word);
+    state.show_flash_for(DOUBLE_INTERRUPT, word);
     Vec::new()
 }

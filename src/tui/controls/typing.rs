@@ -1,6 +1,8 @@
 //! Gets text to the composer, whatever covers it. If a panel swallowed the slash of `/msg`, the rest of the line would
 //! be posted in the room.
 
+use std::time::Duration;
+
 use crossterm::event::KeyCode;
 
 use super::panel;
@@ -9,8 +11,8 @@ use crate::model::panel::{Panel, PanelInput};
 use crate::model::state::{Overlay, State};
 use crate::reading::selection;
 
-/// Letters belong to one word if they follow each other within this many microseconds.
-const LETTER_PAUSE_US: i64 = 1_500_000;
+/// Letters belong to one word if they follow each other within this time.
+const LETTER_PAUSE: Duration = Duration::from_millis(1500);
 
 /// Closes the help and the panels that have no use for this typed or pasted text. A slash also ends the selection.
 pub(crate) fn make_way(state: &mut State, input: PanelInput<'_>) {
@@ -35,7 +37,12 @@ pub(crate) fn make_way(state: &mut State, input: PanelInput<'_>) {
     if closes {
         state.overlay = Overlay::None;
     }
-    if !state.intent.letters.1.is_within(LETTER_PAUSE_US, state.now) {
+    if !state
+        .intent
+        .letters
+        .1
+        .is_within_last(LETTER_PAUSE, state.now)
+    {
         state.intent.letters.0.clear();
     }
     if matches!(state.overlay, Overlay::None) {

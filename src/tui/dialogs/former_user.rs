@@ -4,6 +4,7 @@
 
 use std::io;
 use std::path::Path;
+use std::time::Duration;
 
 use chat_client::Command;
 use chat_common::private_file;
@@ -12,6 +13,7 @@ use chat_protocol::UserName;
 use chat_protocol::accounts::{SessionToken, TicketInfo};
 use chat_protocol::request;
 use chat_protocol::server::{ErrorFrame, Session};
+use chat_protocol::time::days;
 
 use crate::model::event::Effect;
 use crate::model::former_user::{FormerUser, FormerUsers};
@@ -19,9 +21,9 @@ use crate::model::room::TuiRoom;
 use crate::model::state::State;
 use crate::model::state::asking::Failure;
 
-/// How long the user can switch back to a guest account, in microseconds (30 days). Nodes reject a guest's session
-/// token that has not been used for this long.
-const KEPT_US: i64 = 30 * 24 * 3600 * 1_000_000;
+/// How long the user can switch back to a guest account. Nodes reject a guest's session token that has not been used
+/// for this long.
+const KEPT_FOR: Duration = days(30);
 
 /// The suffix in `/code CODE apart`. It says that the code's account and the current guest account belong to different
 /// people, so the direct conversations stay with the guest account.
@@ -180,7 +182,7 @@ pub fn refused(state: &mut State, error: &ErrorFrame) {
 pub fn sign_in_again(state: &mut State) -> Result<Vec<Effect>, String> {
     state.check_online()?;
     let guest = state.former.saved.clone();
-    let guest = guest.filter(|guest| guest.left_at.is_within(KEPT_US, state.now));
+    let guest = guest.filter(|guest| guest.left_at.is_within_last(KEPT_FOR, state.now));
     let FormerUser { name, token, .. } =
         guest.ok_or("you have not used another guest name here in the last 30 days")?;
     state.former.returning = Some(name.clone());

@@ -1,5 +1,7 @@
 //! The user's actions on the files of a stored message: previews, the viewer, and saving.
 
+use std::time::Duration;
+
 use chat_protocol::files::{FileKey, FileLink};
 use chat_protocol::server::MessageUpdate;
 use crossterm::event::KeyCode;
@@ -20,8 +22,8 @@ use crate::text::file_lines::files_of;
 /// Maximum previews that are being fetched at a time.
 const LOADING_MAX: usize = 3;
 
-/// A preview that has failed is fetched again after this many microseconds.
-const PREVIEW_RETRY_US: i64 = 30_000_000;
+/// A preview that has failed is fetched again after this time.
+const PREVIEW_RETRY: Duration = Duration::from_secs(30);
 
 /// Maximum files that wait to be saved.
 const SAVING_MAX: usize = 100;
@@ -180,7 +182,7 @@ pub(crate) fn request_previews(state: &mut State) {
         let is_wanted = || (wanted.iter()).any(|(link, of)| link.key == *key && of == shape);
         match &cached.preview {
             Preview::Loading => true,
-            Preview::Failed { at, .. } if !at.is_within(PREVIEW_RETRY_US, now) => false,
+            Preview::Failed { at, .. } if !at.is_within_last(PREVIEW_RETRY, now) => false,
             _ if is_full || matches!(shape, Shape::Viewer(_)) => is_wanted(),
             _ => true,
         }

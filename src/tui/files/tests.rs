@@ -2,7 +2,7 @@
 
 use chat_client::file_transfer::{TransferError, Uploaded};
 use chat_protocol::server::Message;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use chat_protocol::{ClientFrame, MessageId, Nonce};
 use crossterm::event::KeyCode;
 use insta::assert_snapshot;
@@ -82,10 +82,10 @@ impl TestClient {
     }
 
     /// Returns a client that starts `days` later with what this one has saved.
-    fn restarted_after(&self, days: i64) -> TestClient {
+    fn restarted_after(&self, days: u32) -> TestClient {
         let saved = serde_json::to_string(&self.state.files.unsent).unwrap();
         let mut next = TestClient::new(80, 24);
-        next.state.now.0 += days * DAY_US;
+        next.state.now += days * DAY;
         uploading::restore(&mut next.state, serde_json::from_str(&saved).unwrap());
         next.restore_outbox(&self.state.unsent);
         next.online("n1");

@@ -1,5 +1,7 @@
 //! Starts uploads, handles their results, and lets a message go once nodes have all its files.
 
+use std::time::Duration;
+
 use chat_client::file_transfer::{TransferError, Uploaded};
 use chat_protocol::files::{FileLink, MESSAGE_FILES_MAX};
 use chat_protocol::{MessageId, RoomRef, Ts};
@@ -18,8 +20,8 @@ const UPLOADS_MAX: usize = 2;
 /// An upload fails once its connection has broken this often while the client was online.
 const BREAKS_MAX: u32 = 3;
 
-/// The pause after a broken connection, in microseconds. It lets the session move to another node.
-const PAUSE_US: i64 = 3_000_000;
+/// The pause after a broken connection. It lets the session move to another node.
+const PAUSE: Duration = Duration::from_secs(3);
 
 /// Takes over the files of an earlier run. Those in composers get new nonces, because another running client may have
 /// the same ones, and would send another text.
@@ -186,7 +188,7 @@ fn apply(
         },
         Err(TransferError::Connection(_)) if !is_online || file.breaks + 1 < BREAKS_MAX => {
             file.breaks += u32::from(is_online);
-            file.upload = Upload::Paused(Ts(now.0 + PAUSE_US));
+            file.upload = Upload::Paused(now + PAUSE);
             return Ok(());
         }
         Err(error) => (error.to_string(), false),

@@ -1,6 +1,7 @@
 //! A room or direct conversation as the signed-in user sees it.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::time::Duration;
 
 use chat_protocol::names::{NameKey, PRIVATE_PREFIX};
 use chat_protocol::requests::NamedUser;
@@ -16,8 +17,8 @@ use super::unread::UnreadCount;
 use crate::input::composer::Composer;
 use crate::text::sanitize::sanitize_text;
 
-/// A typing notice expires after this many microseconds.
-pub const TYPING_ENDS_US: i64 = 6_000_000;
+/// A typing notice expires after this time.
+pub const TYPING_ENDS: Duration = Duration::from_secs(6);
 
 #[derive(Clone, Debug)]
 pub struct TuiRoom {

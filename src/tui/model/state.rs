@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_protocol::accounts::{DeviceInfo, TicketCode};
 use chat_protocol::fact::Rank;
@@ -262,8 +263,7 @@ pub enum ConnectionState {
     },
     Online {
         node: String,
-        /// The round trip time in microseconds.
-        round_trip_us: Option<i64>,
+        round_trip: Option<Duration>,
     },
     Offline {
         reason: String,

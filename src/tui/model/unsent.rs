@@ -1,14 +1,15 @@
 //! Looks up the user's messages and changes that no node has acknowledged.
 
+use std::time::Duration;
+
 use chat_protocol::{MessageId, Nonce};
 
 use super::event::{OutboxChange, OutboxContent, OutboxEntry};
 use super::state::State;
 use super::state::thread_panes::ThreadPane;
 
-/// A node usually responds within this many microseconds. Only after this time does the screen label a change as
-/// pending.
-const USUAL_RESPONSE_US: i64 = 500_000;
+/// A node usually responds within this time. Only after this time does the screen label a change as pending.
+const USUAL_RESPONSE: Duration = Duration::from_millis(500);
 
 /// Returns the messages that this user has written in `room` and that no node has acknowledged.
 pub fn messages_in<'a>(
@@ -51,7 +52,7 @@ pub fn find<'a>(state: &'a State, nonce: &Nonce) -> Option<&'a OutboxEntry> {
 /// out changes that the user has made only a moment ago, unless the client is offline.
 pub fn pending_labels(state: &State, id: &MessageId) -> Vec<&'static str> {
     let is_slow =
-        |own: &OutboxEntry| !state.is_online() || state.now.0 - own.ts.0 > USUAL_RESPONSE_US;
+        |own: &OutboxEntry| !state.is_online() || state.now.since(own.ts) > USUAL_RESPONSE;
     let slow = changes(state).filter(|(own, _)| is_slow(own));
     let words = slow.filter_map(|(_, change)| match change {
         OutboxChange::Edit { id: of, .. } if of == id => Some(" … changing"),

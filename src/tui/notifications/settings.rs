@@ -2,9 +2,9 @@
 //! the node cannot: a guest's quiet hours, and the changes before its first session.
 
 use chat_protocol::notify::{NotifyLevel, NotifySettings};
-use chat_protocol::time_units::MINUTE_US;
+use chat_protocol::time::MINUTE;
 use chat_protocol::zones::find_zone;
-use chat_protocol::{RoomRef, Ts, request};
+use chat_protocol::{RoomRef, request};
 use jiff::tz::{Offset, TimeZone};
 
 use crate::model::event::Effect;
@@ -41,7 +41,7 @@ fn hand_over(state: &mut State, settings: &NotifySettings) {
             .paused_until()
             .filter(|_| settings.paused_until.is_none());
         let minutes =
-            pause.and_then(|until| u32::try_from((until.0 - state.now.0) / MINUTE_US + 1).ok());
+            pause.and_then(|until| u32::try_from(until.since(state.now).as_secs() / 60 + 1).ok());
         changes.extend(minutes.map(pause_change));
     }
     if let (None, Some(hours), Some(zone)) = (&settings.quiet, state.quiet, zone_name(&state.zone))
@@ -80,8 +80,7 @@ pub fn set_level(state: &mut State, level: NotifyLevel) -> Outcome {
 pub fn set_pause(state: &mut State, minutes: u32) -> Outcome {
     let is_sent = send(state, state.me.is_some(), pause_change(minutes))?;
     state.device.has_unsent_levels |= !is_sent;
-    state.device.paused_until =
-        (minutes > 0).then(|| Ts(state.now.0 + i64::from(minutes) * MINUTE_US));
+    state.device.paused_until = (minutes > 0).then(|| state.now + minutes * MINUTE);
     confirm(state, pause_text(state), is_sent);
     Ok(Vec::new())
 }

@@ -1,8 +1,10 @@
 //! Finds the messages that a restore has lost before the client reloads its rooms, and sends the user's own again.
 
+use std::time::Duration;
+
+use chat_protocol::Text;
 use chat_protocol::requests::restore::{BackupCoverage, Restore};
 use chat_protocol::server::Message;
-use chat_protocol::{Text, Ts};
 
 use crate::dialogs::message_list;
 use crate::model::event::{OutboxContent, OutboxEntry};
@@ -109,7 +111,7 @@ fn resend_own(state: &mut State) -> Outcome {
             room: message.room.clone(),
             with: room.with.clone(),
             nonce: message.nonce.clone(),
-            ts: Ts(state.now.0 + nth),
+            ts: state.now + Duration::from_micros(nth),
             failed: None,
             what: OutboxContent::Message {
                 // The files are lost too.

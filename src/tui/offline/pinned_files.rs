@@ -1,14 +1,16 @@
 //! Downloads the text files of pinned messages for the offline copy, one at a time.
 
+use std::time::Duration;
+
 use chat_protocol::Ts;
 
 use crate::model::files::FileJob;
 use crate::model::files::text_view::NOT_TEXT;
 use crate::model::state::State;
 
-/// The pause after a failed download, in microseconds. It doubles each time, because the file may be lost for good.
-const RETRY_US: i64 = 5_000_000;
-const RETRY_MAX_US: i64 = 900_000_000;
+/// The pause after a failed download. It doubles each time, because the file may be lost for good.
+const RETRY_AFTER: Duration = Duration::from_secs(5);
+const RETRY_MAX: Duration = Duration::from_mins(15);
 
 /// The client calls this after each event.
 pub(crate) fn follow_up(state: &mut State) {
@@ -23,7 +25,7 @@ pub(crate) fn follow_up(state: &mut State) {
     }
     let copy = &mut state.offline.copy;
     let failed = &mut state.offline.sync.failed_files;
-    let is_due = |(at, _): &(Ts, i64)| *at <= state.now;
+    let is_due = |(at, _): &(Ts, Duration)| *at <= state.now;
     if state.files.copying.is_some() || (copy.has_checked_files && !failed.values().any(is_due)) {
         return;
     }
@@ -51,8 +53,8 @@ pub(crate) fn arrived(state: &mut State, result: Result<String, String>) {
             let failed = &mut state.offline.sync.failed_files;
             let pause = failed
                 .get(&key)
-                .map_or(RETRY_US, |(_, pause)| RETRY_MAX_US.min(pause * 2));
-            failed.insert(key, (Ts(state.now.0 + pause), pause));
+                .map_or(RETRY_AFTER, |(_, pause)| RETRY_MAX.min(*pause * 2));
+            failed.insert(key, (state.now + pause, pause));
         }
     }
 }

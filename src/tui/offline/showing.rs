@@ -5,8 +5,8 @@
 
 use std::cmp::Reverse;
 use std::sync::Arc;
+use std::time::Duration;
 
-use chat_protocol::Ts;
 use chat_protocol::requests::ThreadSummary;
 
 use crate::conversation::{self, OtherUser};
@@ -20,8 +20,8 @@ use crate::model::unread::Opening;
 use crate::reading::{reader, replies};
 use crate::threads::pane;
 
-/// The copy appears after this many microseconds without a node, so that a usual start or failover does not flicker.
-const SHOWN_AFTER_US: i64 = 1_000_000;
+/// The copy appears after this time without a node, so that a usual start or failover does not flicker.
+const SHOWN_AFTER: Duration = Duration::from_secs(1);
 /// The number of recent conversations that a client lists if it starts without a server.
 const CONVERSATIONS_MAX: usize = 10;
 
@@ -36,7 +36,7 @@ pub(crate) fn follow_up(state: &mut State) {
     let offline = &mut state.offline;
     let lost_at = *offline.lost_at.get_or_insert(state.now);
     if offline.copy.stamp.is_none()
-        || lost_at.is_within(SHOWN_AFTER_US, state.now)
+        || lost_at.is_within_last(SHOWN_AFTER, state.now)
         || state.link == ConnectionState::NeedsName
     {
         return;
@@ -63,7 +63,7 @@ pub(super) fn withdraw(state: &mut State) {
         let Some(until) = room.details.copied_until.take() else {
             continue;
         };
-        room.timeline.drop_before(Ts(until.0.saturating_add(1)));
+        room.timeline.drop_before(until.just_after());
         room.timeline.older = HistoryEdge::More;
         if let ScrollPosition::At { top, row } = &room.position {
             room.details.resume_at = Some((top.clone(), *row));

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_client::ClientEvent;
 use chat_client::Priority;
@@ -10,8 +11,8 @@ use chat_protocol::files::FileLink;
 use chat_protocol::health::Fitness;
 use chat_protocol::requests::PIN;
 use chat_protocol::requests::offline_copy::{CopyPage, ROOMS_MAX};
-use chat_protocol::time_units::DAY_US;
-use chat_protocol::{ServerFrame, Ts, Uid, request};
+use chat_protocol::time::DAY;
+use chat_protocol::{ServerFrame, Uid, request};
 
 use super::{lost_messages, showing};
 use crate::dialogs::message_list;
@@ -23,14 +24,14 @@ use crate::model::state::asking::{Failure, Topic};
 use crate::model::state::offline::{CopyChange, CopySync};
 use crate::reading::refresh;
 
-/// A request waits this many microseconds, so that several reasons share one request.
-const DELAY_US: i64 = 2_000_000;
-const RETRY_US: i64 = 15_000_000;
-/// The time between two requests, in microseconds, while live frames cannot keep the whole copy current.
-const POLL_US: i64 = 300_000_000;
-const CHECK_INTERVAL_US: i64 = 1_000_000;
-/// After a pause of this many microseconds between two checks, the machine has slept, and the connection may be dead.
-const ASLEEP_US: i64 = 20_000_000;
+/// A request waits this long, so that several reasons share one request.
+const DELAY: Duration = Duration::from_secs(2);
+const RETRY_AFTER: Duration = Duration::from_secs(15);
+/// The time between two requests while live frames cannot keep the whole copy current.
+const POLL: Duration = Duration::from_mins(5);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// After such a long pause between two checks, the machine has slept, and the connection may be dead.
+const ASLEEP: Duration = Duration::from_secs(20);
 /// If more changes overlap a request, the client repeats the request.
 const OVERLAPPED_MAX: usize = 10_000;
 
@@ -52,7 +53,7 @@ pub(crate) fn observe(state: &mut State, event: &ClientEvent) {
             ServerFrame::Expelled { room, now } => expelled(state, room, now.as_ref()),
             ServerFrame::Session(session) => session_started(state, &session.uid),
             ServerFrame::Gap(_) => interrupt(state),
-            ServerFrame::Room(_) | ServerFrame::Retention { .. } => schedule(state, DELAY_US),
+            ServerFrame::Room(_) | ServerFrame::Retention { .. } => schedule(state, DELAY),
             notice if response.re.is_none() => observe_notice(state, notice),
             _ => {}
         },
@@ -98,11 +99,11 @@ fn observe_notice(state: &mut State, notice: &ServerFrame) {
         ServerFrame::Restored(restore) => lost_messages::on_restore(state, restore),
         ServerFrame::ServesBackup(coverage) => {
             lost_messages::on_backup(state, coverage);
-            schedule(state, RETRY_US);
+            schedule(state, RETRY_AFTER);
         }
         ServerFrame::SavedChanged {}
         | ServerFrame::OfflineCopyChanged {}
-        | ServerFrame::HistoryChanged {} => schedule(state, DELAY_US),
+        | ServerFrame::HistoryChanged {} => schedule(state, DELAY),
         _ => {}
     }
 }
@@ -113,7 +114,7 @@ pub(crate) fn follow_up(state: &mut State) {
     if !state
         .offline
         .checked_at
-        .is_some_and(|at| at.is_within(CHECK_INTERVAL_US, now))
+        .is_some_and(|at| at.is_within_last(CHECK_INTERVAL, now))
     {
         state.offline.checked_at = Some(now);
         check(state);
@@ -145,14 +146,14 @@ fn check(state: &mut State) {
     else {
         return;
     };
-    if !stamp.contact.is_within(ASLEEP_US, state.now) {
+    if !stamp.contact.is_within_last(ASLEEP, state.now) {
         return interrupt(state);
     }
     stamp.contact = state.now;
     offline.copy.mark(Unsaved::Contact);
     copy_headings(state);
     if open_rooms(state) != state.offline.sync.rooms {
-        schedule(state, DELAY_US);
+        schedule(state, DELAY);
     }
 }
 
@@ -174,11 +175,11 @@ fn session_started(state: &mut State, uid: &Uid) {
 /// Notes that the client may have missed events.
 fn interrupt(state: &mut State) {
     state.offline.sync = CopySync::default();
-    schedule(state, DELAY_US);
+    schedule(state, DELAY);
 }
 
-fn schedule(state: &mut State, after_us: i64) {
-    let at = Ts(state.now.0 + after_us);
+fn schedule(state: &mut State, after: Duration) {
+    let at = state.now + after;
     let due_at = &mut state.offline.sync.due_at;
     *due_at = Some(due_at.map_or(at, |earlier| earlier.min(at)));
 }
@@ -209,7 +210,7 @@ fn change(state: &mut State, change: CopyChange) {
             copy.add(message);
             // Everybody in the room gets this reply, so the thread's first message waits for a later request.
             if copy.lacks_parent_of(message) {
-                schedule(state, POLL_US);
+                schedule(state, POLL);
             }
         }
         CopyChange::Message(message) => copy.drop_lost(|lost| lost.id == message.id),
@@ -220,7 +221,7 @@ fn change(state: &mut State, change: CopyChange) {
                     .as_ref()
                     .is_some_and(|all| all.contains_key(PIN))
             {
-                schedule(state, DELAY_US);
+                schedule(state, DELAY);
             }
         }
         CopyChange::Expired { room, before } => {
@@ -233,7 +234,7 @@ fn change(state: &mut State, change: CopyChange) {
         CopyChange::RoomLost(room) => copy.drop_room(room),
         CopyChange::Broadcast { room, id } => {
             if !copy.broadcast(room, id) {
-                schedule(state, DELAY_US);
+                schedule(state, DELAY);
             }
         }
     }
@@ -328,11 +329,11 @@ fn ask(state: &mut State) {
 fn failed(state: &mut State, failure: &Failure) {
     state.offline.sync.overlapped = None;
     if failure.is_passing() {
-        return schedule(state, RETRY_US);
+        return schedule(state, RETRY_AFTER);
     }
     // Without answers, the copy would keep texts that have been deleted since.
     forget(state);
-    schedule(state, POLL_US);
+    schedule(state, POLL);
 }
 
 fn apply(state: &mut State, answer: CopyPage) {
@@ -346,7 +347,7 @@ fn apply(state: &mut State, answer: CopyPage) {
             .drop_lost(|message| erased.contains(&message.uid));
     }
     let (Some(overlapped), Some(me)) = (state.offline.sync.overlapped.take(), &state.me) else {
-        return schedule(state, DELAY_US);
+        return schedule(state, DELAY);
     };
     let offline = &mut state.offline;
     offline.may_persist = answer.persist;
@@ -372,7 +373,7 @@ fn apply(state: &mut State, answer: CopyPage) {
     message_list::refresh_copied(state);
     let is_live =
         state.offline.unjoined_rooms().next().is_none() && !state.offline.copy.lost.is_provisional;
-    schedule(state, if is_live { DAY_US } else { POLL_US });
+    schedule(state, if is_live { DAY } else { POLL });
 }
 
 fn copy_headings(state: &mut State) {

@@ -1,5 +1,7 @@
 //! Loads the directory, and follows people through new names.
 
+use std::time::Duration;
+
 use chat_protocol::requests::{Person, PersonPresence};
 use chat_protocol::server::UserInfo;
 use chat_protocol::{Uid, request};
@@ -11,8 +13,8 @@ use crate::model::event::Effect;
 use crate::model::state::State;
 use crate::model::state::asking::Topic;
 
-/// The node reports presence only for shared rooms. So the switcher asks again after this many microseconds.
-const PRESENCE_LASTS_US: i64 = 60_000_000;
+/// The node reports presence only for shared rooms. So the switcher asks again after this time.
+const PRESENCE_LASTS: Duration = Duration::from_mins(1);
 
 pub fn request(state: &mut State) {
     let asking = state
@@ -49,7 +51,7 @@ pub fn refresh(state: &mut State) {
     let is_recent = state
         .directory
         .loaded_at
-        .is_some_and(|loaded| loaded.is_within(PRESENCE_LASTS_US, state.now));
+        .is_some_and(|loaded| loaded.is_within_last(PRESENCE_LASTS, state.now));
     if state.counting.has_answer
         && !state.directory.on_demand.lacks_people
         && !is_recent

@@ -1,6 +1,7 @@
 //! In a large chat, asks for the people whom the screen shows, and for the people and rooms whose names the user types.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use chat_protocol::accounts::UserRef;
 use chat_protocol::requests::FOUND_USERS_MAX;
@@ -14,8 +15,8 @@ use crate::model::state::{Overlay, State};
 /// Beyond this many people, the client names those on the screen again, because the node forgets the oldest.
 const WATCHED_MAX: usize = 2 * FOUND_USERS_MAX;
 
-/// After a failure, the client waits this many microseconds.
-const RETRY_US: i64 = 2_000_000;
+/// After a failure, the client waits this long.
+const RETRY_AFTER: Duration = Duration::from_secs(2);
 
 /// These commands take a name without a sign. Others may take a secret, which must not leave before the user sends it.
 const NAMING_COMMANDS: [&str; 7] = [
@@ -27,7 +28,7 @@ pub fn request(state: &mut State) {
     let on_demand = &state.directory.on_demand;
     let waits = on_demand
         .failed_at
-        .is_some_and(|at| at.is_within(RETRY_US, state.now));
+        .is_some_and(|at| at.is_within_last(RETRY_AFTER, state.now));
     if (on_demand.lacks_people || on_demand.lacks_rooms)
         && !waits
         && state.is_online()

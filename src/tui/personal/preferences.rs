@@ -1,6 +1,8 @@
 //! Favourites, muted rooms, and the two settings about notifications. Muting also works without a connection,
 //! because each change waits on this device until a node has taken it.
 
+use std::time::Duration;
+
 use chat_client::Priority;
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::UserPreferences;
@@ -12,8 +14,8 @@ use crate::model::outcome::Outcome;
 use crate::model::state::State;
 use crate::model::state::asking::Topic;
 
-/// After a failure, the next attempt to send a muted room waits for this many microseconds.
-const RETRY_US: i64 = 5_000_000;
+/// After a failure, the next attempt to send a muted room waits for this long.
+const RETRY_AFTER: Duration = Duration::from_secs(5);
 
 /// Asks for the preferences.
 pub fn request(state: &mut State) {
@@ -199,7 +201,7 @@ pub fn send_muting(state: &mut State) {
     let has_just_failed = state
         .personal
         .muting_failed_at
-        .is_some_and(|at| at.is_within(RETRY_US, state.now));
+        .is_some_and(|at| at.is_within_last(RETRY_AFTER, state.now));
     if has_just_failed || state.is_asking(Topic::Muting) {
         return;
     }

@@ -1,5 +1,7 @@
 //! Notifications: the window's title, the bell and desktop notifications.
 
+use std::time::Duration;
+
 use chat_protocol::health::is_alarm_message;
 use chat_protocol::notify::NotifyLevel;
 use chat_protocol::requests::ThreadState;
@@ -15,8 +17,8 @@ use crate::text::file_lines;
 use crate::text::sanitize::truncate;
 use crate::text::unread_label::unread_label;
 
-/// The shortest time between two bells, in microseconds, so that many messages at once ring the bell only once.
-const RING_INTERVAL_US: i64 = 2_000_000;
+/// The shortest time between two bells, so that many messages at once ring the bell only once.
+const RING_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The largest width in cells of the window's title and of a notification's title.
 const TITLE_CELLS_MAX: usize = 60;
@@ -225,7 +227,7 @@ fn notice_effects(state: &mut State, notice: DesktopNotification) -> Vec<Effect>
 
 fn rang_recently(state: &State) -> bool {
     let rung = state.rung;
-    rung.is_some_and(|rung| rung.is_within(RING_INTERVAL_US, state.now))
+    rung.is_some_and(|rung| rung.is_within_last(RING_INTERVAL, state.now))
 }
 
 /// Returns the effect that sets the window's title to the shown room and the unread count, or `None` if the title is

@@ -1,5 +1,7 @@
 //! Reports what the user has seen of a room or a thread without reaching its end, so that reading goes on from there.
 
+use std::time::Duration;
+
 use chat_protocol::requests::TypedRequest;
 use chat_protocol::{MessageId, Ts, request};
 
@@ -10,13 +12,13 @@ use crate::model::state::State;
 use crate::model::unread::Opening;
 use crate::rows::screen::timeline_view;
 
-/// The shortest time between two looks at the screen, in microseconds. Each one lays the messages out.
-const CHECK_INTERVAL_US: i64 = 1_000_000;
+/// The shortest time between two looks at the screen. Each one lays the messages out.
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The client calls this after each event.
 pub fn follow_up(state: &mut State) {
     let checked = state.personal.screen_checked_at;
-    if checked.is_none_or(|at| !at.is_within(CHECK_INTERVAL_US, state.now)) {
+    if checked.is_none_or(|at| !at.is_within_last(CHECK_INTERVAL, state.now)) {
         report(state);
     }
 }

@@ -1,6 +1,8 @@
 //! The read marker: how far the user has read a room. The client moves the marker when the user sees new messages, and
 //! sends it to the node.
 
+use std::time::Duration;
+
 use chat_client::Priority;
 use chat_protocol::VersionVector;
 use chat_protocol::request;
@@ -12,12 +14,11 @@ use super::{on_screen, unread};
 use crate::model::room::TuiRoom;
 use crate::model::state::{RoomRequest, State};
 
-/// The shortest interval, in microseconds, between two read markers that the client sends while new messages arrive in
-/// the shown room.
-const MARKER_INTERVAL_US: i64 = 1_000_000;
+/// The shortest interval between two read markers that the client sends while new messages arrive in the shown room.
+const MARKER_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Marks the shown room as read if its newest message is visible. Tells the node how far the user has read,
-/// but at most once per `MARKER_INTERVAL_US`.
+/// but at most once per `MARKER_INTERVAL`.
 pub fn mark_read(state: &mut State) {
     let at = state.active;
 
@@ -26,7 +27,7 @@ pub fn mark_read(state: &mut State) {
     }
     clear_count(&mut state.rooms[at]);
     let sent = state.read_sent;
-    if sent.is_some_and(|sent| sent.is_within(MARKER_INTERVAL_US, state.now)) {
+    if sent.is_some_and(|sent| sent.is_within_last(MARKER_INTERVAL, state.now)) {
         return;
     }
     move_marker(state);

@@ -56,7 +56,7 @@ pub fn request_page(state: &mut State) {
     if !online || !is_in || !room.caught_up {
         return;
     }
-    let end = Ts(room.timeline.newest_ts().map_or(0, |newest| newest.0 + 1));
+    let end = room.timeline.newest_ts().map_or(Ts(0), Ts::just_after);
     let before = before.map_or(end, |before| before.min(end));
     let limit = messages_before(room, before).min(HISTORY_MAX);
     if limit == 0 {

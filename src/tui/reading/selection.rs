@@ -3,6 +3,8 @@
 //! Invariant: the selection is a message, not a row. The message stays selected and visible while other messages arrive
 //! below it or load above it, and while its own text changes.
 
+use std::time::Duration;
+
 use chat_protocol::{MessageId, Ts};
 
 use super::reader;
@@ -17,9 +19,9 @@ mod targets;
 
 use self::targets::{find_selected, is_above, is_selectable, step_from};
 
-/// The shortest time, in microseconds, between two checks that the selected message is still visible. The limit keeps a
-/// flood of messages cheap. It applies only to checks after incoming messages and clock ticks.
-const CHECK_INTERVAL_US: i64 = 200_000;
+/// The shortest time between two checks that the selected message is still visible. The limit keeps a flood of messages
+/// cheap. It applies only to checks after incoming messages and clock ticks.
+const CHECK_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Selects the marked message, or else the newest visible one.
 pub fn begin(state: &mut State) {
@@ -88,7 +90,7 @@ pub fn leave(state: &mut State) {
 
 /// Keeps the selected message visible and the view in place. The client calls this after each event. `frequent` is true
 /// for events such as clock ticks and incoming messages. For these, the check is skipped if the view is pinned and the
-/// last check was less than `CHECK_INTERVAL_US` ago.
+/// last check was less than `CHECK_INTERVAL` ago.
 pub fn keep_visible(state: &mut State, frequent: bool) {
     let Some(mut selection) = state.selection.take() else {
         return;
@@ -118,7 +120,9 @@ pub fn keep_visible(state: &mut State, frequent: bool) {
     }
     let room = state.room();
     let is_held = room.is_some_and(|room| room.position != ScrollPosition::Newest);
-    let just_looked = selection.checked_at.is_within(CHECK_INTERVAL_US, state.now);
+    let just_looked = selection
+        .checked_at
+        .is_within_last(CHECK_INTERVAL, state.now);
     if !just_looked {
         selection.checked_at = state.now;
     }

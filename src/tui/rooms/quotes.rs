@@ -1,5 +1,7 @@
 //! Requests the messages that the screen quotes and the room has not loaded: linked ones, and the first ones of threads.
 
+use std::time::Duration;
+
 use chat_protocol::MessageId;
 use chat_protocol::request;
 use chat_protocol::server::{Message, MessageUpdate};
@@ -11,8 +13,8 @@ use crate::text::message_links;
 
 /// Maximum number of remembered answers. One screen asks for half as many at most.
 const QUOTED_MAX: usize = 200;
-/// A room that the user is not in sends no changes, so a quote from there is fetched again after this many microseconds.
-const FRESH_US: i64 = 60_000_000;
+/// A room that the user is not in sends no changes, so a quote from there is fetched again after this time.
+const FRESH_FOR: Duration = Duration::from_mins(1);
 
 /// Requests one missing message. The client calls this after each event.
 pub fn request(state: &mut State) {
@@ -88,6 +90,6 @@ fn is_due(state: &State, id: &MessageId) -> bool {
         .links
         .quoted_at
         .get(id)
-        .is_some_and(|at| at.is_within(FRESH_US, state.now));
+        .is_some_and(|at| at.is_within_last(FRESH_FOR, state.now));
     !is_fresh && quoted.as_ref().is_some_and(|message| !is_entered(message))
 }

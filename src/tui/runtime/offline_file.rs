@@ -23,8 +23,8 @@ use crate::model::state::State;
 /// The name of the folder, within a chat's state folder, that has a copy for each user.
 pub const OFFLINE_FOLDER: &str = "offline";
 
-/// A client whose last contact is older, in microseconds, has been asleep or suspended and may have missed deletions.
-const CURRENT_US: i64 = 5_000_000;
+/// A client whose last contact is older than this has been asleep or suspended and may have missed deletions.
+const CURRENT_FOR: Duration = Duration::from_secs(5);
 
 pub(super) struct OfflineFile {
     path: PathBuf,
@@ -157,7 +157,7 @@ impl OfflineFile {
             .copy
             .stamp
             .as_ref()
-            .is_some_and(|stamp| stamp.contact.is_within(CURRENT_US, now()));
+            .is_some_and(|stamp| stamp.contact.is_within_last(CURRENT_FOR, now()));
         let job = Job {
             path: self.path.clone(),
             copy: (offline.may_persist && !offline.is_turned_off).then(|| offline.copy.clone()),
@@ -220,19 +220,20 @@ impl Job {
 
 #[cfg(test)]
 mod tests {
-    use chat_protocol::time_units::DAY_US;
 
     use std::fs;
     use std::os::unix::fs::MetadataExt;
+
+    use chat_protocol::time::DAY;
 
     use super::*;
     use crate::model::offline_copy::Stamp;
     use crate::test_support::{TestClient, message, uid};
 
-    fn job(folder: &Path, user: &str, days_old: i64, may_create: bool) -> Job {
+    fn job(folder: &Path, user: &str, days_old: u32, may_create: bool) -> Job {
         let stamp = Some(Stamp {
             uid: uid(user),
-            contact: Ts(now().0 - days_old * DAY_US),
+            contact: now() - days_old * DAY,
         });
         Job {
             path: folder.join(OFFLINE_FOLDER).join(user),

@@ -1,13 +1,14 @@
 //! The test client with the real network client between it and a fake node, for tests of the order of requests.
 
 use std::collections::VecDeque;
+use std::time::Duration;
 
 use chat_client::Options;
 use chat_client::event::{Effect as NetEffect, Input, Moment, Reached};
 use chat_client::machine::Machine;
 use chat_fake_node::{FakeNode, MORNING, frame, kind};
 use chat_protocol::limits::SESSION_ROOMS_MAX;
-use chat_protocol::{Origin, ServerFrame, Ts, UserName};
+use chat_protocol::{Origin, ServerFrame, UserName};
 use serde_json::{Value, json};
 
 use super::{TestClient, with};
@@ -125,7 +126,7 @@ impl Wired {
     fn feed(&mut self, input: Input) {
         let now = Moment {
             ms: self.now_ms,
-            wall: Ts(MORNING.0 + self.now_ms.cast_signed() * 1000),
+            wall: MORNING + Duration::from_millis(self.now_ms),
         };
         for effect in self.machine.update(now, input) {
             match effect {

@@ -2,6 +2,7 @@
 
 use chat_protocol::health::{Alarm, AlarmKind};
 use chat_protocol::stats::{NodeInfo, Stats};
+use chat_protocol::time::MINUTE;
 
 use super::monitoring::receive_alarms;
 use crate::model::monitor::cluster::MonitoredNode;
@@ -31,7 +32,7 @@ fn a_crashed_node_that_is_no_longer_listed_is_reported_as_still_down() {
     first.nodes.push(down("n2", 3_000));
     receive_stats(&mut alice, first);
     let lost = alice.state.monitor.cluster().events[0].clone();
-    assert_eq!(alice.state.now.0 - lost.at.0, 3_000_000_000, "since then");
+    assert_eq!(alice.state.now.since(lost.at), 50 * MINUTE, "since then");
     alice.wait(601);
     receive_stats(&mut alice, one_node(701));
     assert_eq!(

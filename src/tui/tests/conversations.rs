@@ -4,7 +4,7 @@
 use chat_client::{ClientEvent, Command};
 use chat_protocol::server::{ErrorFrame, History, Message, Renamed, RoomInfo, Typing};
 use chat_protocol::{
-    ClientFrame, ErrorCode, MessageId, Nonce, RoomRef, ServerFrame, Ts, Uid, VersionVector,
+    ClientFrame, ErrorCode, MessageId, Nonce, RoomRef, ServerFrame, Uid, VersionVector,
 };
 use crossterm::event::KeyCode;
 
@@ -447,11 +447,11 @@ fn an_edit_appears_in_the_conversation_that_contains_the_message() {
     let mut update = chat_protocol::server::MessageUpdate {
         room: "@=uiddave".to_owned(),
         id: first.id.clone(),
-        ts: Ts(first.ts.0 + 1),
+        ts: first.ts.just_after(),
         origin: origin(),
         seq: 9,
         text: Some("mended".to_owned()),
-        edited: Some(Ts(first.ts.0 + 1)),
+        edited: Some(first.ts.just_after()),
         deleted: false,
         reactions: None,
     };

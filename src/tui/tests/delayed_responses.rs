@@ -4,6 +4,7 @@
 //! random.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
 
 use chat_client::Options;
 use chat_client::event::Reached;
@@ -260,7 +261,7 @@ impl Simulation {
 
     fn advance(&mut self, ms: u64) {
         self.now.ms += ms;
-        self.now.wall.0 += i64::try_from(ms).unwrap() * 1000;
+        self.now.wall += Duration::from_millis(ms);
         self.alice.handle_event(TuiEvent::Tick(self.now.wall));
         self.feed_client(Input::Tick);
         self.queue_commands();

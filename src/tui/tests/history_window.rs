@@ -3,6 +3,7 @@
 //! the client must know whether older or newer messages exist.
 
 use std::collections::VecDeque;
+use std::time::Duration;
 
 use chat_fake_node::page;
 use chat_protocol::server::{History, Message};
@@ -105,7 +106,7 @@ impl Simulation {
         let mut late = message(at, "carol", "late");
         // Messages are sorted by `(ts, origin)`, and that pair must be unique. So each late message gets a different
         // offset.
-        late.ts.0 += 7 + i64::try_from(self.log.len()).unwrap();
+        late.ts += Duration::from_micros(7 + self.log.len() as u64);
         late.origin = Origin::parse("n2-b").unwrap();
         late.seq = self.log.len() as u64;
         late.nonce = Nonce::parse(&format!("late{}", self.log.len())).unwrap();

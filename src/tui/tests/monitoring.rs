@@ -240,7 +240,7 @@ fn the_details_of_a_node_show_that_its_bridges_certificate_has_expired() {
     stats.figures[0].bridges = vec![BridgeFigures {
         name: "web-7".to_owned(),
         address: "10.0.0.7".to_owned(),
-        certificate_expires: Some(Ts(alice.state.now.0 - 1)),
+        certificate_expires: Some(alice.state.now.just_before()),
     }];
     receive_stats(&mut alice, stats);
     alice.press(KeyCode::Enter);

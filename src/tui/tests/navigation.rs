@@ -1,8 +1,10 @@
 //! Tests how the user switches between rooms, and what the screen shows when the connection moves to another node.
 
+use std::time::Duration;
+
 use chat_client::{ClientEvent, Command};
 use chat_protocol::server::Renamed;
-use chat_protocol::{ClientFrame, Re, RoomRef, ServerFrame, Ts};
+use chat_protocol::{ClientFrame, Re, RoomRef, ServerFrame};
 use crossterm::event::KeyCode;
 
 use crate::model::event::Effect;
@@ -205,7 +207,7 @@ fn whoami_shows_the_measured_round_trip_time() {
             (re, ClientFrame::Ping {}) => Some(re),
             _ => None,
         });
-    let then = Ts(alice.state.now.0 + 1_500);
+    let then = alice.state.now + Duration::from_micros(1_500);
     alice.handle_event(crate::model::event::TuiEvent::Tick(then));
     alice.receive_answer(
         re.map(Re::Number),

@@ -5,6 +5,7 @@ use chat_client::{ClientEvent, Command};
 use chat_protocol::accounts::{SessionToken, TicketCode, TicketInfo};
 use chat_protocol::password::Password;
 use chat_protocol::server::ErrorFrame;
+use chat_protocol::time::DAY;
 use chat_protocol::{ClientFrame, ErrorCode, Re, Refusal, RoomRef, ServerFrame, UserName};
 use crossterm::event::KeyCode;
 use insta::assert_snapshot;
@@ -480,7 +481,7 @@ fn the_way_back_to_a_former_user_ends_after_30_days() {
         );
         phone.submit(line);
         phone.online_as("zoe", "n1");
-        phone.state.now.0 += days * 24 * 3_600_000_000;
+        phone.state.now += days * DAY;
         phone.wait(1);
         phone.take_effects();
         phone.submit("/former");

@@ -197,7 +197,7 @@ fn drafts_of_two_clients_in_one_room_are_joined_after_a_restart() {
     let mut drafts: Vec<Draft> = Vec::new();
     for (n, text) in ["one", "other"].into_iter().enumerate() {
         let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-        alice.wait(n as i64);
+        alice.wait(n as u64);
         alice.type_text(text);
         drafts.extend(drafts::collect(&mut alice.state));
     }

@@ -71,7 +71,7 @@ fn after_changing_nodes_the_loaded_messages_are_read_again() {
     let [(re, before, 3)] = history_requests(&mut alice)[..] else {
         panic!("not asked for the three messages");
     };
-    assert_eq!(before, Ts(message(2, "bob", "").ts.0 + 1));
+    assert_eq!(before, message(2, "bob", "").ts.just_after());
     let mut edited = message(1, "bob", "line 1!");
     edited.edited = Some(edited.ts);
     answer(
@@ -128,7 +128,7 @@ fn rereading_messages_keeps_deletions_and_the_earlier_position() {
     change_node(&mut alice);
     let (re, ..) = history_requests(&mut alice)[0];
     let mut later = message(0, "bob", "line 0");
-    later.ts = Ts(message(2, "bob", "").ts.0 + 5);
+    later.ts = message(2, "bob", "").ts.shifted(5);
     answer(
         &mut alice,
         re,

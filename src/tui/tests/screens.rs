@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use chat_protocol::ServerFrame;
 use chat_protocol::server::{Typing, UserJoined, UserLeft};
-use chat_protocol::{ServerFrame, Ts};
+use chat_protocol::time::HOUR;
 use crossterm::event::KeyCode;
 use insta::assert_snapshot;
 
@@ -34,7 +35,7 @@ fn a_morning(columns: u16, rows: u16) -> TestClient {
     let mut late = message(7, "bob", "I was offline");
     late.late = true;
     let mut yesterday = message(0, "carol", "good night");
-    yesterday.ts = Ts(MORNING.0 - 13 * 3_600_000_000);
+    yesterday.ts = MORNING - 13 * HOUR;
     let mut alice = TestClient::showing_replies(
         columns,
         rows,

@@ -1,5 +1,7 @@
 //! Tests scrolling, read markers, and messages that arrive twice.
 
+use std::time::Duration;
+
 use chat_fake_node::page;
 use chat_protocol::server::{History, Message};
 use chat_protocol::{ClientFrame, HistoryRange, Re, ServerFrame};
@@ -224,7 +226,7 @@ fn the_read_marker_moves_only_while_the_newest_message_is_visible() {
 fn a_message_whose_timestamp_changes_is_shown_only_at_its_new_position() {
     let mut alice = TestClient::in_lobby(80, 24, numbered(0..5));
     let mut moved = message(4, "bob", "line 4");
-    moved.ts.0 -= 150_000_000;
+    moved.ts -= Duration::from_secs(150);
     alice.receive_message(moved);
     let rows = alice.message_rows();
     let at = |text: &str| rows.iter().position(|row| row.ends_with(text)).unwrap();

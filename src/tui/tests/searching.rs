@@ -1,6 +1,7 @@
 //! Tests how the user searches for messages and goes to a result.
 
 use chat_protocol::server::{ErrorFrame, History, Message};
+use chat_protocol::time::DAY;
 use chat_protocol::{ErrorCode, HistoryRange, Re, ServerFrame, Ts};
 use crossterm::event::{KeyCode, MouseEventKind};
 use insta::assert_snapshot;
@@ -38,7 +39,7 @@ fn found() -> Vec<Message> {
         "bob",
         "a long story about many things that comes to the point late: the disk is what matters here, and it goes on after that for quite a while, so that it has to be cut",
     );
-    old.ts = Ts(old.ts.0 - 400 * 86_400_000_000);
+    old.ts -= 400 * DAY;
     vec![elsewhere, message(12, "bob", "the disk is full"), old]
 }
 

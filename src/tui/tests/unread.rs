@@ -2,8 +2,11 @@
 
 mod not_loaded;
 
+use std::time::Duration;
+
 use chat_protocol::server::{Gap, History, Message, MessageUpdate, ReadMoved};
-use chat_protocol::{ClientFrame, MessageId, Origin, ServerFrame, Ts, VersionVector};
+use chat_protocol::time::HOUR;
+use chat_protocol::{ClientFrame, MessageId, Origin, ServerFrame, VersionVector};
 use crossterm::event::KeyCode;
 
 use crate::model::event::TuiEvent;
@@ -25,7 +28,7 @@ fn deleted(n: u64, from: &str, seq: u64) -> MessageUpdate {
     MessageUpdate {
         room: "lobby".to_owned(),
         id: message(n, from, "").id,
-        ts: Ts(message(n, from, "").ts.0 + 1_000_000),
+        ts: message(n, from, "").ts + Duration::from_secs(1),
         origin: origin(),
         seq,
         text: None,
@@ -382,7 +385,7 @@ fn a_new_device_opens_the_rooms_of_which_the_user_is_a_member() {
 #[test]
 fn a_mention_that_came_while_the_machine_slept_is_not_lost() {
     let mut alice = TestClient::in_lobby(80, 24, vec![message(1, "bob", "good night")]);
-    let hour_later = Ts(alice.state.now.0 + 3_600_000_000);
+    let hour_later = alice.state.now + HOUR;
     alice.handle_event(TuiEvent::Tick(hour_later));
     alice.receive_message(message(2, "bob", "alice: the disk is full"));
     for n in 3..40 {

@@ -1,5 +1,7 @@
 //! Opens the pane with one thread, and keeps its messages current.
 
+use std::time::Duration;
+
 use chat_protocol::server::{Message, MessageUpdate};
 use chat_protocol::{MessageId, RoomRef, Ts, request};
 
@@ -15,8 +17,8 @@ use crate::reading::{navigation, replies, visibility};
 use crate::reading::{reader, selection};
 use crate::rooms::membership;
 
-/// After a failure, the client requests the thread again after this many microseconds.
-const RETRY_US: i64 = 2_000_000;
+/// After a failure, the client requests the thread again after this time.
+const RETRY_AFTER: Duration = Duration::from_secs(2);
 
 /// Opens the thread to which a message of the shown room belongs.
 pub fn open(state: &mut State, id: MessageId) -> Outcome {
@@ -236,7 +238,7 @@ fn request_page(state: &mut State, room: RoomRef, id: MessageId, after: Option<T
             };
             // The pane stays, so that a reply which the user is typing does not continue in the room.
             if failure.is_passing() {
-                pane.reload_at = Some(Ts(state.now.0 + RETRY_US));
+                pane.reload_at = Some(state.now + RETRY_AFTER);
             } else {
                 state.close_thread();
                 state.flash_news(failure.why);

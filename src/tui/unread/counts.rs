@@ -4,6 +4,7 @@
 
 use std::collections::HashSet;
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_client::Priority;
 use chat_protocol::requests::{Membership, RoomUnread};
@@ -23,8 +24,8 @@ use crate::rooms::membership;
 /// With more stale rooms than this, the client asks for all at once.
 const SINGLE_REQUESTS_MAX: usize = 3;
 
-/// After a request has failed, the next one waits for this many microseconds.
-const RETRY_US: i64 = 1_000_000;
+/// After a request has failed, the next one waits for this long.
+const RETRY_AFTER: Duration = Duration::from_secs(1);
 
 /// An entry of the node's answer, with the events that it includes.
 type Entry = (RoomUnread, Arc<VersionVector>);
@@ -97,7 +98,7 @@ pub fn request(state: &mut State) {
     let has_just_failed = state
         .counting
         .failed_at
-        .is_some_and(|failed| failed.is_within(RETRY_US, state.now));
+        .is_some_and(|failed| failed.is_within_last(RETRY_AFTER, state.now));
     let is_asking = state.is_asking(Topic::Unread);
     if !state.is_online() || has_just_failed || is_asking {
         return;

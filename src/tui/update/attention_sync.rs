@@ -1,5 +1,7 @@
 //! Asks each session for followed threads, groups and urgent messages, and leads their notices to their handlers.
 
+use std::time::Duration;
+
 use chat_protocol::requests::UncalledWord;
 use chat_protocol::{ServerFrame, request};
 
@@ -12,8 +14,8 @@ use crate::text::sanitize::sanitize_text;
 use crate::threads::following;
 use crate::urgent::alerts;
 
-/// After a busy node has refused the first requests, the client repeats them after this many microseconds.
-const RETRY_US: i64 = 5_000_000;
+/// After a busy node has refused the first requests, the client repeats them after this time.
+const RETRY_AFTER: Duration = Duration::from_secs(5);
 
 /// Sends the requests that are due. The client calls this after each event.
 pub(super) fn request(state: &mut State) {
@@ -21,7 +23,7 @@ pub(super) fn request(state: &mut State) {
     let is_retry = state
         .attention
         .refused_at
-        .take_if(|at| !at.is_within(RETRY_US, now))
+        .take_if(|at| !at.is_within_last(RETRY_AFTER, now))
         .is_some();
     if std::mem::take(&mut state.attention.is_due) || is_retry {
         preferences::request(state);

@@ -6,7 +6,7 @@ use chat_client::ClientEvent;
 use chat_protocol::Re;
 use chat_protocol::error::ErrorCode;
 use chat_protocol::server::{ErrorFrame, Role, Session};
-use chat_protocol::{FIRST_ROOM, RoomRef, Ts, UserName, VersionVector};
+use chat_protocol::{FIRST_ROOM, RoomRef, UserName, VersionVector};
 
 use super::{incoming, node_frames};
 use crate::dialogs::{former_user, password_prompt};
@@ -47,8 +47,7 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
             if !retry_in.is_zero() {
                 other_server::round_ended(state);
             }
-            let wait_us = i64::try_from(retry_in.as_micros()).unwrap_or(i64::MAX);
-            let retry_at = Ts(state.now.0.saturating_add(wait_us));
+            let retry_at = state.now + retry_in;
             let reason = match &state.link {
                 // If the client has never been connected, the user may have mistyped the address, so the message shows
                 // the address.
@@ -95,7 +94,7 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
 
     state.link = ConnectionState::Online {
         node: session.node.clone(),
-        round_trip_us: None,
+        round_trip: None,
     };
     let former = former_user::session_opened(state, &session);
     let away = state.me.as_ref().is_some_and(|me| me.away);

@@ -1,8 +1,10 @@
 //! Makes a message urgent, sends it to the room too, or sets its reminder, once a node has stored it. The wish is saved with
 //! the device's settings, so it outlasts a lost connection and a restart.
 
+use std::time::Duration;
+
 use chat_protocol::requests::TypedRequest;
-use chat_protocol::{ErrorCode, MessageId, Nonce, Ts, request};
+use chat_protocol::{ErrorCode, MessageId, Nonce, request};
 
 use crate::model::device_settings::{FollowUp, FollowUpKind};
 use crate::model::state::State;
@@ -13,16 +15,16 @@ use crate::text::sanitize::{sanitize_text, truncate};
 use crate::threads::summaries;
 use crate::urgent::alerts;
 
-/// After a failure, the next attempt waits for this many microseconds.
-const RETRY_US: i64 = 2_000_000;
+/// After a failure, the next attempt waits for this long.
+const RETRY_AFTER: Duration = Duration::from_secs(2);
 
 /// The client gives up after this many passing refusals, so that the author soon learns that nobody is alerted.
 const REFUSALS_MAX: u8 = 10;
 
 const QUOTED_CELLS: usize = 24;
 
-/// A node rejects a reminder in the past, so one that an outage has delayed comes after this many microseconds.
-const LATE_REMINDER_US: i64 = 30_000_000;
+/// A node rejects a reminder in the past, so one that an outage has delayed comes after this time.
+const LATE_REMINDER: Duration = Duration::from_secs(30);
 
 /// Sends the request that is due, if any; an urgent message goes first. The client calls this after each event.
 pub(super) fn request(state: &mut State) {
@@ -41,7 +43,7 @@ pub(super) fn request(state: &mut State) {
     let has_just_failed = state
         .attention
         .follow_up_failed_at
-        .is_some_and(|at| at.is_within(RETRY_US, state.now));
+        .is_some_and(|at| at.is_within_last(RETRY_AFTER, state.now));
     if has_just_failed || state.is_asking(Topic::FollowUp) {
         return;
     }
@@ -72,7 +74,7 @@ pub(super) fn request(state: &mut State) {
             });
         }
         FollowUpKind::Reminder(at) => {
-            let at = at.max(Ts(state.now.0 + LATE_REMINDER_US));
+            let at = at.max(state.now + LATE_REMINDER);
             let request = request::Save {
                 id,
                 on,

@@ -16,6 +16,8 @@ mod room_answers;
 
 pub(super) mod user_activity;
 
+use std::time::Duration;
+
 use chat_client::{ClientEvent, Command};
 use chat_common::private_file::OnDisk;
 use chat_protocol::ServerFrame;
@@ -53,17 +55,17 @@ use crate::unread::{counts, marks};
 use crate::writing::{pins, sending};
 use crate::{conversation, monitor};
 
-/// Microseconds between two measurements of the round trip time to the node.
-const PING_INTERVAL_US: i64 = 5_000_000;
+/// The time between two measurements of the round trip time to the node.
+const PING_INTERVAL: Duration = Duration::from_secs(5);
 
-/// If no clock tick comes for this many microseconds, the machine or the program was suspended.
-const ASLEEP_US: i64 = 20_000_000;
+/// If no clock tick comes for this long, the machine or the program was suspended.
+const ASLEEP: Duration = Duration::from_secs(20);
 
-/// The screen is redrawn for this many microseconds after a status has expired, which spans a clock tick.
-const STATUS_END_US: i64 = 2_000_000;
+/// The screen is redrawn for this long after a status has expired, which spans a clock tick.
+const STATUS_END: Duration = Duration::from_secs(2);
 
-/// Changed drafts are saved after this many microseconds, so that they survive a crash.
-const SAVE_DRAFTS_AFTER_US: i64 = 2_000_000;
+/// Changed drafts are saved after this time, so that they survive a crash.
+const SAVE_DRAFTS_AFTER: Duration = Duration::from_secs(2);
 
 /// Handles an event: changes the state, and returns the effects for the caller to run, such as requests to the node.
 pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
@@ -222,7 +224,7 @@ fn is_frequent(event: &TuiEvent) -> bool {
 }
 
 fn tick(state: &mut State, now: Ts) -> Vec<Effect> {
-    state.has_slept |= now.0 - state.now.0 > ASLEEP_US;
+    state.has_slept |= now.since(state.now) > ASLEEP;
     state.now = now;
     flash::tick(state);
     node_frames::show_sign_on_reminder(state);
@@ -231,14 +233,14 @@ fn tick(state: &mut State, now: Ts) -> Vec<Effect> {
     }
     let mut effects = attention::catch_up(state);
     let touched = state.touched;
-    if touched.is_some_and(|touched| !touched.is_within(SAVE_DRAFTS_AFTER_US, now)) {
+    if touched.is_some_and(|touched| !touched.is_within_last(SAVE_DRAFTS_AFTER, now)) {
         state.touched = None;
         effects.push(Effect::KeepDrafts(OnDisk::Later));
     }
     // Only the monitor and `/whoami` show the round trip.
     let is_typing_command = touched.is_some() && state.composer().text().starts_with('/');
     let ping_due = state.pinged.is_none_or(|pinged| {
-        (state.monitor.open || is_typing_command) && !pinged.is_within(PING_INTERVAL_US, now)
+        (state.monitor.open || is_typing_command) && !pinged.is_within_last(PING_INTERVAL, now)
     });
     if state.is_online() && ping_due {
         state.pinged = Some(now);
@@ -543,7 +545,7 @@ pub fn changes_with_time(state: &State) -> bool {
         .values()
         .filter_map(|person| person.status_until);
     flash::is_timed(state)
-        || status_ends.any(|end| end.is_within(STATUS_END_US, state.now))
+        || status_ends.any(|end| end.is_within_last(STATUS_END, state.now))
         || state.monitor.open
         || writers
         || state.offline.is_shown

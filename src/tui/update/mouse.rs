@@ -1,5 +1,7 @@
 //! The mouse: wheel and clicks.
 
+use std::time::Duration;
+
 use chat_protocol::MessageId;
 use crossterm::event::{MouseButton, MouseEvent, MouseEventKind};
 use ratatui::layout::{Position as Cell, Rect};
@@ -23,9 +25,9 @@ use crate::{monitor, view};
 /// The rows that one step of the wheel scrolls.
 const WHEEL_ROWS: isize = 3;
 
-/// A click within this many microseconds after the window gains the focus marks no message, because the user only
-/// clicked to focus the window.
-const FOCUS_CLICK_US: i64 = 300_000;
+/// A click within this time after the window gains the focus marks no message, because the user only clicked to focus
+/// the window.
+const FOCUS_CLICK: Duration = Duration::from_millis(300);
 
 pub(super) fn handle_mouse(state: &mut State, mouse: &MouseEvent) -> Vec<Effect> {
     let up = match mouse.kind {
@@ -146,7 +148,7 @@ fn click_target(state: &mut State, mouse: &MouseEvent, at: Cell) -> Vec<Effect> 
     }
     let comes_back = state
         .focused_at
-        .is_some_and(|since| since.is_within(FOCUS_CLICK_US, state.now));
+        .is_some_and(|since| since.is_within_last(FOCUS_CLICK, state.now));
     if let Some(area) =
         screen::room_beside_thread(state).filter(|area| area.contains(at) && !comes_back)
     {

@@ -1,5 +1,7 @@
 //! Handles the answers to the requests of [`State::ask_node`], and the node's notices.
 
+use std::time::Duration;
+
 use chat_client::fitness_text::fitness_notice;
 use chat_protocol::accounts::Access;
 use chat_protocol::{Re, Response, ServerFrame};
@@ -21,9 +23,9 @@ use crate::rooms::{private_rooms, quotes, room_states};
 use crate::threads::summaries;
 use crate::unread::counts;
 
-/// The node repeats `sign_on_due` whenever one of the user's devices connects. The client shows it again only after this
-/// many microseconds.
-const SIGN_ON_REMINDER_US: i64 = 12 * 3600 * 1_000_000;
+/// The node repeats `sign_on_due` whenever one of the user's devices connects. The client shows it again only after
+/// this time.
+const SIGN_ON_REMINDER: Duration = Duration::from_hours(12);
 
 pub(super) fn handle(state: &mut State, Response { frame, re }: Response) -> Vec<Effect> {
     if let Some(pending) = state.take_pending(re.as_ref()) {
@@ -207,7 +209,7 @@ fn remind_of_sign_on(state: &mut State, frame: &ServerFrame, is_due: bool) {
             state.account.sign_on_reminder = None;
             state.flash_news("your sign-on is renewed");
         }
-    } else if reminded.is_none_or(|at| now.0 - at.0 >= SIGN_ON_REMINDER_US) {
+    } else if reminded.is_none_or(|at| now.since(at) >= SIGN_ON_REMINDER) {
         *reminded = Some(now);
         state.account.sign_on_reminder = Some(frame.clone());
         show_sign_on_reminder(state);

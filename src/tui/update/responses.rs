@@ -180,8 +180,8 @@ pub fn people_list(state: &mut State, room: &str, members: Option<&[MemberInfo]>
 }
 
 pub fn pong(state: &mut State, sent: Ts) {
-    if let ConnectionState::Online { round_trip_us, .. } = &mut state.link {
-        *round_trip_us = Some((state.now.0 - sent.0).max(0));
+    if let ConnectionState::Online { round_trip, .. } = &mut state.link {
+        *round_trip = Some(state.now.since(sent));
     }
 }
 

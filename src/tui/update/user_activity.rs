@@ -1,16 +1,16 @@
 //! Activity of other users apart from messages: joining and leaving, typing, going away, new names and topics.
 
+use chat_protocol::Uid;
 use chat_protocol::requests::PersonPresence;
 use chat_protocol::server::{
     AwayChanged, MemberInfo, Renamed, TopicChanged, Typing, UserJoined, UserLeft, UserListUpdate,
 };
-use chat_protocol::{Ts, Uid};
 
 use super::responses;
 use crate::conversation::{self, OtherUser};
 use crate::model::directory::presence_of;
 use crate::model::event::Effect;
-use crate::model::room::TYPING_ENDS_US;
+use crate::model::room::TYPING_ENDS;
 use crate::model::state::State;
 use crate::people::{directory, notify};
 use crate::rooms::room_members;
@@ -180,7 +180,7 @@ pub(super) fn user_typing(state: &mut State, typing: Typing) {
     if state.ignored.hides(&typing.uid, &typing.user) {
         return;
     }
-    let until = Ts(state.now.0 + TYPING_ENDS_US);
+    let until = state.now + TYPING_ENDS;
     let mine = state.is_me(&typing.uid);
     let other = (!mine).then(|| OtherUser {
         uid: typing.uid.clone(),

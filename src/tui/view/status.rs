@@ -2,6 +2,8 @@
 //! messages to the user. The space that is left says who is on call for a mentioned group, and has more keys of the
 //! selected message, or the rooms as tabs.
 
+use std::time::Duration;
+
 use chat_markup::signed_mentions;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
@@ -264,25 +266,23 @@ fn connection_text(state: &State) -> (&'static str, Vec<String>, Style) {
         }
         ConnectionState::Online { .. } if !state.monitor.open => ("●", Vec::new(), theme.good()),
         ConnectionState::Online {
-            node,
-            round_trip_us,
-            ..
+            node, round_trip, ..
         } => {
             let connected = format!("connected to {node}");
-            let trip = round_trip_us.map(|us| format!("{connected} {}", milliseconds(us)));
+            let trip = round_trip.map(|time| format!("{connected} {}", milliseconds(time)));
             let words = trip.into_iter().chain([connected, node.clone()]);
             ("●", words.collect(), theme.good())
         }
         ConnectionState::Offline { reason, retry_at } => {
-            let left_us = retry_at.0 - state.now.0;
+            let left = retry_at.since(state.now);
             let what = match (&state.last_node, &state.me) {
                 (None, None) => "no node answers",
                 (Some(_), _) | (_, Some(_)) => "connection lost",
             };
             let because = format!("{what}: {reason}");
             let mut words = vec![because.clone(), what.to_owned()];
-            if left_us > 1_000_000 {
-                let seconds = (left_us + 999_999) / 1_000_000;
+            if left > Duration::from_secs(1) {
+                let seconds = left.as_micros().div_ceil(1_000_000);
                 let when = format!("; next attempt in {seconds} s");
                 words = vec![
                     format!("{because}{when}"),
@@ -315,7 +315,8 @@ fn unsent_counts(state: &State) -> (usize, usize) {
     (state.unsent.len() - failed, failed)
 }
 
-fn milliseconds(us: i64) -> String {
+fn milliseconds(time: Duration) -> String {
+    let us = time.as_micros();
     if us < 10_000 {
         format!("{:.1} ms", us as f64 / 1000.0)
     } else {

@@ -1,5 +1,7 @@
 //! Sending messages, edits and other changes to a node.
 
+use std::time::Duration;
+
 use chat_markup::slack_markup::with_emoji;
 use chat_protocol::error::ErrorCode;
 use chat_protocol::outgoing_text::messages;
@@ -27,8 +29,8 @@ use crate::threads;
 /// Maximum number of messages into which the client splits a long text, such as a log.
 const PARTS_MAX: usize = 10;
 
-/// While the user keeps typing, the client repeats the typing notice after this many microseconds.
-const TYPING_INTERVAL_US: i64 = 3_000_000;
+/// While the user keeps typing, the client repeats the typing notice after this time.
+const TYPING_INTERVAL: Duration = Duration::from_secs(3);
 
 /// Parses a text to send, and converts its names of emoji. Trims the end, because pasted text usually ends with a newline.
 pub fn parse(text: &str) -> Result<Text, String> {
@@ -272,7 +274,7 @@ pub fn failed(state: &mut State, nonce: &Nonce, error: ErrorFrame) -> Vec<Effect
 }
 
 /// After a change in the composer, tells the others in the room that the user is typing, but at most once per
-/// `TYPING_INTERVAL_US`.
+/// `TYPING_INTERVAL`.
 pub fn send_typing(state: &mut State) {
     let now = state.now;
     let online = state.is_online();
@@ -284,7 +286,7 @@ pub fn send_typing(state: &mut State) {
     let command = matches!(TypedLine::parse(&text), TypedLine::Command(_));
     let due = room
         .typing_sent
-        .is_none_or(|sent| now.0 - sent.0 >= TYPING_INTERVAL_US);
+        .is_none_or(|sent| now.since(sent) >= TYPING_INTERVAL);
     // Send no typing notice until the node has confirmed that the user has joined the room.
     let is_in = room.is_direct() || room.membership == Membership::Joined;
     if !online || !is_in || !writes || command || !due || room.composer.is_empty() {

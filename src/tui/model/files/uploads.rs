@@ -1,7 +1,10 @@
 //! The files that the user has attached, until a node has acknowledged their message. The client saves them beside the
 //! drafts and the outbox.
 
+use std::time::Duration;
+
 use chat_protocol::files::{FileLink, FileName};
+use chat_protocol::time::days;
 use chat_protocol::{MessageId, Nonce, Ts, Uid};
 use serde::{Deserialize, Serialize};
 
@@ -9,12 +12,11 @@ use super::TransferId;
 use crate::model::room::TuiRoom;
 use crate::text::file_lines;
 
-/// Nodes remove an upload without a message after seven days. So the client repeats one that is older than this many
-/// microseconds.
-const UPLOAD_AGAIN_US: i64 = 24 * 3_600_000_000;
+/// Nodes remove an upload without a message after seven days. So the client repeats one that is older than this.
+const UPLOAD_AGAIN: Duration = days(1);
 
 /// If that fails, the earlier upload serves up to this age.
-const UPLOAD_LASTS_US: i64 = 6 * UPLOAD_AGAIN_US;
+const UPLOAD_LASTS: Duration = UPLOAD_AGAIN.saturating_mul(6);
 
 /// The characters of a link besides the file's name, with room for a long address of the web app.
 const LINK_CHARS_USUAL: usize = 200;
@@ -142,12 +144,12 @@ impl Attachment {
     /// Returns the line for the message `id`, unless the file has to be uploaded first.
     pub(crate) fn line(&self, id: &MessageId, now: Ts) -> Option<&str> {
         let lasts = match self.upload {
-            Upload::NotRepeated => UPLOAD_LASTS_US,
-            _ => UPLOAD_AGAIN_US,
+            Upload::NotRepeated => UPLOAD_LASTS,
+            _ => UPLOAD_AGAIN,
         };
         let stored = self.stored.as_ref()?;
         let is_own = self.link()?.key.message.id() == id;
-        (is_own && now.0.saturating_sub(stored.at.0) < lasts).then_some(&stored.line)
+        (is_own && now.since(stored.at) < lasts).then_some(&stored.line)
     }
 
     pub(crate) fn link(&self) -> Option<FileLink> {

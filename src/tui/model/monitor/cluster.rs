@@ -24,9 +24,9 @@ pub const NODES_MAX: usize = 64;
 /// Maximum number of rooms that are shown.
 const ROOMS_MAX: usize = 200;
 
-/// If no statistics have arrived for this many microseconds, the client deletes the older samples before it adds new
-/// ones, because the charts cannot show a gap.
-const HISTORY_GAP_US: i64 = 90_000_000;
+/// If no statistics have arrived for this long, the client deletes the older samples before it adds new ones, because
+/// the charts cannot show a gap.
+const HISTORY_GAP: Duration = Duration::from_secs(90);
 
 /// For this many seconds after its start, the reporting node may not have discovered all other nodes. During that time,
 /// the monitor does not treat a node that is missing from the statistics as gone.
@@ -124,8 +124,8 @@ impl Cluster {
     /// Clears the history if no update has come for a long time, because the pane was closed or the connection was
     /// lost. Otherwise the charts would show the new samples as if they directly followed the old ones.
     fn clear_after_gap(&mut self, now: Ts) {
-        let passed = self.at.map_or(0, |at| now.0.saturating_sub(at.0));
-        if (0..=HISTORY_GAP_US).contains(&passed) {
+        let passed = now.checked_since(self.at.unwrap_or(now));
+        if passed.is_some_and(|passed| passed <= HISTORY_GAP) {
             return;
         }
         self.totals.clear();
@@ -147,13 +147,8 @@ impl Cluster {
         if !self.nodes.contains_key(&info.name) && self.nodes.len() >= NODES_MAX {
             return;
         }
-        let down_us = info
-            .down_s
-            .map_or(0, |s| i64::try_from(s).unwrap_or(i64::MAX));
-        let since = Ts(now
-            .0
-            .saturating_sub(down_us.saturating_mul(1_000_000))
-            .max(0));
+        let down = Duration::from_secs(info.down_s.unwrap_or(0));
+        let since = (now - down).max(Ts(0));
         let before = self.nodes.get(&info.name);
         let happenings =
             super::events::detect_changes(now, first, before, info, state, figures.as_ref());

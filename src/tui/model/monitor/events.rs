@@ -142,7 +142,7 @@ pub(super) fn detect_changes(
         }
         (Some(NodeState::Down), NodeState::Up | NodeState::Silent) => {
             let since = before.map_or(now, |before| before.since);
-            let after_s = u64::try_from(now.0.saturating_sub(since.0) / 1_000_000).unwrap_or(0);
+            let after_s = now.since(since).as_secs();
             all.push(ClusterEventKind::Back { after_s });
         }
         (None | Some(_), _) => {}

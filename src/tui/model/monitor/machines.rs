@@ -103,13 +103,13 @@ impl MachineRow {
     /// Returns the seconds until the certificate expires.
     fn certificate_s(&self) -> Option<i64> {
         let expires = self.bridge.as_ref()?.certificate_expires?;
-        Some(expires.0.saturating_sub(self.now.0) / 1_000_000)
+        Some(expires.offset_us(self.now) / 1_000_000)
     }
 
     /// Returns the seconds since the last backup.
     fn backup_s(&self) -> Option<u64> {
         let last = self.node.as_ref()?.last_backup?;
-        Some(u64::try_from(self.now.0.saturating_sub(last.0) / 1_000_000).unwrap_or(0))
+        Some(self.now.since(last).as_secs())
     }
 }
 

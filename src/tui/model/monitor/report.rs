@@ -57,7 +57,7 @@ pub fn down_state(node: &MonitoredNode, cluster: &Cluster, zone: &TimeZone) -> O
         return None;
     }
     let now = cluster.known_at().unwrap_or(node.since);
-    let down_s = u64::try_from((now.0 - node.since.0) / 1_000_000).unwrap_or(0);
+    let down_s = now.since(node.since).as_secs();
     let since = format::clock(node.since, zone);
     let mut line = format!("down since {since} ({})", format::duration(down_s));
     match &node.figures {

@@ -3,7 +3,7 @@
 use chat_protocol::Ts;
 use chat_protocol::requests::offline_copy::EXPIRY_DAYS;
 use chat_protocol::server::Message;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -36,6 +36,6 @@ impl LostMessages {
 
     /// No node can delete these messages, so they do not stay for good.
     pub fn have_expired(&self, now: Ts) -> bool {
-        now.0.saturating_sub(self.restored_at.0) >= i64::from(EXPIRY_DAYS) * DAY_US
+        now.since(self.restored_at) >= EXPIRY_DAYS * DAY
     }
 }

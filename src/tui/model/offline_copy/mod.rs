@@ -13,7 +13,7 @@ use chat_protocol::requests::Group;
 use chat_protocol::requests::offline_copy::{CopiedThreads, CopyPage, CopyScope, EXPIRY_DAYS};
 use chat_protocol::requests::{NamedUser, PIN};
 use chat_protocol::server::{Message, MessageUpdate};
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use chat_protocol::{MessageId, Ts, Uid, VersionVector};
 use serde::{Deserialize, Serialize};
 
@@ -88,7 +88,7 @@ pub(crate) struct RoomHeading {
 
 impl Stamp {
     pub fn has_expired(&self, now: Ts) -> bool {
-        now.0.saturating_sub(self.contact.0) >= i64::from(EXPIRY_DAYS) * DAY_US
+        now.since(self.contact) >= EXPIRY_DAYS * DAY
     }
 }
 
@@ -285,7 +285,7 @@ impl OfflineCopy {
         self.drop_lost(|_| have_expired);
         self.drop_before(|_, room| {
             let days = room.scope.retention.filter(|days| *days > 0)?;
-            Some(Ts(now.0.saturating_sub(DAY_US.saturating_mul(days.into()))))
+            Some(now - days * DAY)
         })
     }
 

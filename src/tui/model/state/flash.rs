@@ -1,5 +1,7 @@
 //! The flash: a short text for the user on the bottom line.
 
+use std::time::Duration;
+
 use chat_protocol::Ts;
 
 use super::{ConnectionState, State};
@@ -8,8 +10,8 @@ use crate::model::outcome::Outcome;
 use crate::text::sanitize::{sanitize_text, width};
 use crate::text::wrap::wrap;
 
-/// How long a flash (a short text on the bottom line) stays, in microseconds.
-const DURATION_US: i64 = 5_000_000;
+/// How long a flash (a short text on the bottom line) stays.
+const DURATION: Duration = Duration::from_secs(5);
 
 /// A flash has at most this many rows, even on a large screen.
 const ROWS_MAX: usize = 4;
@@ -43,12 +45,12 @@ enum Lifetime {
 impl State {
     /// Shows what a key has done, or why it does nothing. The text disappears with the next key.
     pub fn show_flash(&mut self, word: impl Into<String>) {
-        self.show_flash_for(DURATION_US, word);
+        self.show_flash_for(DURATION, word);
     }
 
-    /// Shows what a key has done, for at most this many microseconds. The text disappears with the next key.
-    pub fn show_flash_for(&mut self, us: i64, word: impl Into<String>) {
-        self.flash(us, Lifetime::UntilKey, word.into());
+    /// Shows what a key has done, for at most `time`. The text disappears with the next key.
+    pub fn show_flash_for(&mut self, time: Duration, word: impl Into<String>) {
+        self.flash(time, Lifetime::UntilKey, word.into());
     }
 
     /// Returns the effects of a successful action. If the action has failed, shows the reason and returns none.
@@ -61,16 +63,16 @@ impl State {
 
     /// Shows news that no key press has caused.
     pub fn flash_news(&mut self, word: impl Into<String>) {
-        self.flash(DURATION_US, Lifetime::Timed, word.into());
+        self.flash(DURATION, Lifetime::Timed, word.into());
     }
 
     /// Shows what is wrong with a text that the composer still holds.
     pub fn flash_error(&mut self, why: impl Into<String>) {
-        self.flash(DURATION_US, Lifetime::WhileEditing, why.into());
+        self.flash(DURATION, Lifetime::WhileEditing, why.into());
     }
 
-    fn flash(&mut self, us: i64, stays: Lifetime, text: String) {
-        let until = Ts(self.now.0.saturating_add(us));
+    fn flash(&mut self, time: Duration, stays: Lifetime, text: String) {
+        let until = self.now + time;
         self.flash = Some(Flash {
             text,
             until,

@@ -1,19 +1,20 @@
 //! Which messages notify the user, and when nothing does.
 
 use std::collections::HashMap;
+use std::time::Duration;
 
 use chat_protocol::notify::{NotifyLevel, TargetInfo, TargetKind};
 use chat_protocol::requests::Person;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use chat_protocol::{Ts, Uid, VersionVector};
 use jiff::tz::TimeZone;
 
 use super::State;
 use crate::model::room::TuiRoom;
 
-/// A user who has made no input for this many microseconds counts as absent. The client cannot rely on the window's
-/// focus, because a laptop stays open, and not every terminal reports it.
-const UNATTENDED_US: i64 = 60_000_000;
+/// A user who has made no input for this long counts as absent. The client cannot rely on the window's focus, because a
+/// laptop stays open, and not every terminal reports it.
+const UNATTENDED_AFTER: Duration = Duration::from_mins(1);
 
 /// The settings that only a node knows. The others are in `State::device` and `State::quiet`.
 #[derive(Clone, Debug, Default)]
@@ -57,7 +58,7 @@ impl State {
 
     pub(crate) fn is_unattended(&self) -> bool {
         let input = self.pressed;
-        input.is_some_and(|input| !input.is_within(UNATTENDED_US, self.now))
+        input.is_some_and(|input| !input.is_within_last(UNATTENDED_AFTER, self.now))
     }
 
     /// Returns whether a person has "do not disturb" on, or is in the quiet hours.
@@ -76,7 +77,7 @@ impl State {
         let Some(until) = person.status_until else {
             return Some(status.to_owned());
         };
-        let form = if self.now.is_within(DAY_US, until) {
+        let form = if self.now.is_within_last(DAY, until) {
             "%H:%M"
         } else {
             "%-d %b %H:%M"

@@ -1,6 +1,7 @@
 //! The offline copy with the state of its synchronization, and whether the screen shows it.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use chat_client::token_verdict::TokenVerdict;
 use chat_protocol::files::FileKey;
@@ -59,8 +60,8 @@ pub(crate) struct CopySync {
     pub rooms: BTreeSet<String>,
     /// The changes since the pending request, which its answer may lack. `None` makes the client discard that answer.
     pub overlapped: Option<Vec<CopyChange>>,
-    /// For each pinned file whose download has failed: the time of the next attempt, and the pause before it in microseconds.
-    pub failed_files: BTreeMap<FileKey, (Ts, i64)>,
+    /// For each pinned file whose download has failed: the time of the next attempt, and the pause before it.
+    pub failed_files: BTreeMap<FileKey, (Ts, Duration)>,
 }
 
 #[derive(Clone, Debug)]
@@ -133,8 +134,8 @@ impl State {
     /// Returns a label such as `offline copy from 09:41 (3 h ago)`, if there is a copy.
     pub(crate) fn copy_label(&self) -> Option<String> {
         let contact = self.offline.copy.stamp.as_ref()?.contact;
-        let (form, age) = match self.now.0.saturating_sub(contact.0) / 60_000_000 {
-            ..1 => ("%H:%M", "just now".to_owned()),
+        let (form, age) = match self.now.since(contact).as_secs() / 60 {
+            0 => ("%H:%M", "just now".to_owned()),
             minutes @ 1..60 => ("%H:%M", format!("{minutes} min ago")),
             minutes @ 60..2880 => ("%a %H:%M", format!("{} h ago", minutes / 60)),
             minutes => ("%-d %b", format!("{} days ago", minutes / 1440)),

@@ -1,5 +1,7 @@
 //! Notices among the messages: users who joined and left, and notes from the client itself.
 
+use std::time::Duration;
+
 use chat_protocol::{Origin, Ts};
 
 use super::{HistoryEdge, Item, ItemPosition, Note, Timeline};
@@ -7,9 +9,9 @@ use super::{HistoryEdge, Item, ItemPosition, Note, Timeline};
 /// Maximum number of names in each of a notice's two lists: users who joined, and users who left.
 const FOLDED_NAMES_MAX: usize = 500;
 
-/// If a user joins and leaves again within this time, in microseconds, the timeline shows no notice. This applies only
-/// while the notice of joining is among the last `BRIEF_VISIT_ITEMS_MAX` items.
-const BRIEF_VISIT_US: i64 = 10_000_000;
+/// If a user joins and leaves again within this time, the timeline shows no notice. This applies only while the notice
+/// of joining is among the last `BRIEF_VISIT_ITEMS_MAX` items.
+const BRIEF_VISIT: Duration = Duration::from_secs(10);
 const BRIEF_VISIT_ITEMS_MAX: usize = 10;
 
 impl Timeline {
@@ -63,12 +65,12 @@ impl Timeline {
         }
     }
 
-    /// If the user `name` joined within the last [`BRIEF_VISIT_US`], removes the name from that join notice and returns
+    /// If the user `name` joined within the last [`BRIEF_VISIT`], removes the name from that join notice and returns
     /// true.
     fn remove_brief_join(&mut self, now: Ts, name: &str) -> bool {
         let mut recent = self.items.iter_mut().rev().take(BRIEF_VISIT_ITEMS_MAX);
         let Some((place, came)) = recent.find_map(|(place, item)| match item {
-            Item::Presence { came, .. } if place.ts.is_within(BRIEF_VISIT_US, now) => {
+            Item::Presence { came, .. } if place.ts.is_within_last(BRIEF_VISIT, now) => {
                 came.contains(&name.to_owned()).then_some((place, came))
             }
             Item::Presence { .. } | Item::Post(_) | Item::Note(_) => None,

@@ -1,13 +1,15 @@
 //! Inserts messages into the timeline, and applies edits, deletions and reactions to them.
 
+use std::time::Duration;
+
 use chat_protocol::MessageId;
 use chat_protocol::server::{Message, MessageUpdate};
 
 use super::live_buffer::LiveChange;
 use super::{HistoryEdge, InsertResult, Item, Post, Timeline, position_of};
 
-/// Consecutive messages of one author show the name only once, unless they are at least this many microseconds apart.
-const SAME_AUTHOR_US: i64 = 300_000_000;
+/// Consecutive messages of one author show the name only once, unless they are at least this far apart.
+const SAME_AUTHOR: Duration = Duration::from_mins(5);
 
 impl Timeline {
     /// Inserts a message that has just arrived, or that the client had missed while it was offline. If the message lies
@@ -109,7 +111,7 @@ impl Item {
                 !is_me_action(message)
                     && post.message.uid == message.uid
                     && post.message.from == message.from
-                    && message.ts.0 - post.message.ts.0 < SAME_AUTHOR_US
+                    && message.ts.since(post.message.ts) < SAME_AUTHOR
             }
             Item::Presence { .. } | Item::Note(_) => false,
         }

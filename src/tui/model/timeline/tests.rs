@@ -1,4 +1,7 @@
+use std::time::Duration;
+
 use chat_protocol::server::MessageUpdate;
+use chat_protocol::time::MINUTE;
 
 use super::*;
 use crate::test_support::message;
@@ -30,7 +33,7 @@ fn a_message_received_with_two_timestamps_is_shown_at_the_earlier_one() {
     let first = message(1, "alice", "a");
     let second = message(2, "bob", "b");
     let mut moved = first.clone();
-    moved.ts = Ts(second.ts.0 + 1);
+    moved.ts = second.ts.just_after();
     for order in [[&first, &moved], [&moved, &first]] {
         let mut timeline = Timeline::default();
         timeline.insert(second.clone());
@@ -53,7 +56,7 @@ proptest::proptest! {
             .into_iter()
             .map(|(n, place, edit, fate)| {
                 let mut message = message(n, "alice", &format!("{n} edited {edit}"));
-                message.ts.0 += place * 90_000_000;
+                message.ts = message.ts.shifted(place * 90_000_000);
                 message.edited = (edit > 0).then_some(Ts(edit));
                 if fate == 0 {
                     (message.deleted, message.text, message.edited) = (true, None, None);
@@ -109,7 +112,7 @@ fn live_messages_that_arrive_during_a_page_request_are_added_after_it() {
         assert_eq!(timeline.insert_live(at(n, text)), InsertResult::Outside);
     }
     let mut within = at(30, "late too");
-    within.ts = Ts(at(11, "").ts.0 + 1);
+    within.ts = at(11, "").ts.just_after();
     assert_eq!(timeline.insert_live(within), InsertResult::New);
     assert_eq!(texts(&timeline), ["10", "11", "late too", "12"]);
     // Now the requested pages arrive. The node made them before it received the messages above, so the pages do not
@@ -254,11 +257,11 @@ fn a_brief_visit_to_send_a_message_causes_no_join_and_leave_notices() {
     let now = said.ts;
     timeline.add_presence(now, "cron", true);
     timeline.insert(said);
-    timeline.add_presence(Ts(now.0 + 1_000_000), "cron", false);
+    timeline.add_presence(now + Duration::from_secs(1), "cron", false);
     assert_eq!(timeline.len(), 1);
     // If a user stays for more than ten seconds, the notices of joining and leaving both remain.
     timeline.add_presence(now, "bob", true);
     timeline.insert(message(2, "bob", "hi"));
-    timeline.add_presence(Ts(now.0 + 60_000_000), "bob", false);
+    timeline.add_presence(now + MINUTE, "bob", false);
     assert_eq!(timeline.len(), 4);
 }

@@ -1,5 +1,7 @@
 //! Tests that the client asks only when something has changed, and what it asks after a lost connection.
 
+use std::time::Duration;
+
 use super::*;
 
 #[test]
@@ -20,7 +22,7 @@ fn an_idle_client_asks_nothing_until_a_pin_expires() {
     }
     assert_eq!(json!(alice.take_requests()), json!([]));
 
-    alice.hear(json!({"type": "expired", "before": pinned.ts.0 + 1}));
+    alice.hear(json!({"type": "expired", "before": pinned.ts.just_after()}));
     assert!(alice.request("pins").is_some());
 }
 
@@ -42,7 +44,7 @@ fn an_edit_is_counted_again_only_if_it_may_change_a_mention() {
         alice.hear(with(
             update(&alert, seq, "text", json!(text)),
             "edited",
-            json!(alert.ts.0 + seq.cast_signed()),
+            json!(alert.ts + Duration::from_micros(seq)),
         ));
         if is_counted {
             alice.counted(json!([entry("ops", 1, 0, Some(&alert))]), seq);

@@ -1,7 +1,6 @@
 //! Tests what the client does when the chat was restored from a backup.
 
-use chat_protocol::Ts;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 
 use super::*;
 
@@ -18,7 +17,7 @@ fn own() -> Message {
 }
 
 fn restore() -> Value {
-    json!({"backup_at": kept().ts, "restored_at": own().ts.0 + 1, "had_survivor": false, "from": 0, "kept": {kept().origin.as_str(): kept().seq}})
+    json!({"backup_at": kept().ts, "restored_at": own().ts.just_after(), "had_survivor": false, "from": 0, "kept": {kept().origin.as_str(): kept().seq}})
 }
 
 fn send_copy(alice: &mut TestClient, rooms: &[&[Message]], restore: Value) {
@@ -87,7 +86,7 @@ fn a_message_is_no_longer_lost_when_it_comes_back_and_none_stays_for_good() {
     let mut alice = after_restore();
     send_copy(&mut alice, &[&[kept(), frozen()]], Value::Null);
     assert_eq!(lost_texts(&alice), ["until Monday"]);
-    let later = Ts(own().ts.0 + 31 * DAY_US);
+    let later = own().ts + 31 * DAY;
     alice.state.offline.copy.stamp.as_mut().unwrap().contact = later;
     alice.state.offline.copy.expire(later);
     assert_eq!(lost_texts(&alice), [""; 0]);

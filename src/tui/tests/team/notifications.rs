@@ -1,5 +1,7 @@
 //! Tests the notification settings that the node keeps, and how the client tells it that the user is there.
 
+use std::time::Duration;
+
 use chat_protocol::Ts;
 use jiff::Timestamp;
 
@@ -98,7 +100,7 @@ fn do_not_disturb_goes_to_the_node_and_silences_the_bell_until_it_ends() {
 #[test]
 fn another_persons_do_not_disturb_is_shown_until_it_ends() {
     let mut alice = member_with(json!({}));
-    let until = alice.state.now.0 + 10_000_000;
+    let until = alice.state.now + Duration::from_secs(10);
     let bob = json!({"name": "bob", "uid": uid("bob"), "presence": "online", "dnd_until": until});
     alice.hear(json!({"type": "directory", "people": [bob], "apps": []}));
     alice.sees("⊖ bob");

@@ -3,7 +3,7 @@
 mod runbooks;
 
 use chat_client::token_verdict::TokenVerdict;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 
 use super::*;
 use crate::model::event::TuiEvent;
@@ -123,7 +123,7 @@ fn retention_and_expiry_apply_without_a_server() {
         (None, 30, false),
     ] {
         let mut alice = restarted(&with_copy(retention));
-        let later = chat_protocol::Ts(alice.state.now.0 + days * DAY_US);
+        let later = alice.state.now + days * DAY;
         alice.handle_event(TuiEvent::Tick(later));
         assert_eq!(alice.screen().contains("all is calm"), stays, "{days} days");
     }

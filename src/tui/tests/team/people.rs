@@ -1,5 +1,7 @@
 //! Tests members who are offline, new names, apps, and conversations of three.
 
+use chat_protocol::time::MINUTE;
+
 use super::*;
 
 #[test]
@@ -182,7 +184,7 @@ fn a_status_expires() {
     let me = json!({"name": "alice", "uid": uid("alice"), "presence": "online", "guest": false, "status": "at lunch"});
     let directory = |me| json!({"type": "directory", "people": [me], "apps": []});
     alice.submit("/status --for 1m at lunch");
-    let until = json!(alice.state.now.0 + 60_000_000);
+    let until = json!(alice.state.now + MINUTE);
     let asked = alice.answer(
         "profile",
         directory(with(me, "status_until", until.clone())),

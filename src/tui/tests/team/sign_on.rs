@@ -5,7 +5,7 @@ use super::*;
 #[test]
 fn the_reminder_shows_its_link_once_however_often_other_devices_connect() {
     let mut alice = in_lobby(Vec::new());
-    let until = alice.state.now.0 + 1;
+    let until = alice.state.now.just_after();
     let url = "https://chat.example/signon/start";
     for _ in 0..3 {
         alice.hear(json!({"type": "sign_on_due", "until": until, "url": url}));

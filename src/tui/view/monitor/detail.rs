@@ -1,5 +1,7 @@
 //! Draws the details of one node or one room in the monitoring pane.
 
+use std::time::Duration;
+
 use chat_protocol::Ts;
 use chat_protocol::extra_figures::{ExtraFigures, NotifyFigures};
 use chat_protocol::stats::{NodeFigures, PeerFigures};
@@ -81,9 +83,7 @@ impl DetailLines {
         let uptime = format::duration(figures.uptime_s);
         // The time of the node's last statistics. For a node that is down, this can be long ago.
         let told = node.samples.back().map(|sample| sample.at).or(cluster.at);
-        let started = told.unwrap_or_default().0;
-        let uptime_us = i64::try_from(figures.uptime_s).unwrap_or(i64::MAX);
-        let started = Ts(started.saturating_sub(uptime_us.saturating_mul(1_000_000)));
+        let started = told.unwrap_or_default() - Duration::from_secs(figures.uptime_s);
         let started = format::clock(started, &state.zone);
         self.figure("version", &figures.server);
         self.figure("started", &format!("{uptime} ago, {started}"));
@@ -263,12 +263,12 @@ impl DetailLines {
         for bridge in f.bridges.iter().take(LISTED_MAX) {
             let left_s = bridge
                 .certificate_expires
-                .map(|at| at.0.saturating_sub(told.0) / 1_000_000);
+                .map(|at| at.since(told).as_secs());
             let certificate = match left_s {
                 None => "no https".to_owned(),
-                Some(..=0) => "its https certificate has expired".to_owned(),
+                Some(0) => "its https certificate has expired".to_owned(),
                 Some(s) => {
-                    let lasting = format::duration(s.unsigned_abs());
+                    let lasting = format::duration(s);
                     format!("its https certificate is valid for {lasting}")
                 }
             };

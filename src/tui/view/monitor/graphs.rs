@@ -77,7 +77,7 @@ impl Graph {
         for node in cluster.nodes.values() {
             let mut own = vec![None; SAMPLES_MAX];
             for sample in &node.samples {
-                let age_s = now.0.saturating_sub(sample.at.0).max(0) / 1_000_000;
+                let age_s = now.since(sample.at).as_secs();
                 if let Some(at) = (SAMPLES_MAX - 1).checked_sub(age_s as usize) {
                     // Samples come about each second, so each also stands for the next.
                     own[at..SAMPLES_MAX.min(at + 2)].fill(Some((self.of)(sample)));

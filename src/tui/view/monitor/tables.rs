@@ -1,5 +1,6 @@
 //! Draws the lists of the monitoring pane: machines, rooms, links and events.
 
+use chat_protocol::time::DAY;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
@@ -21,9 +22,6 @@ const CELLS_MAX: usize = 40;
 /// The cells between two columns, at least and at most.
 const GAP_MIN: usize = 2;
 const GAP_MAX: usize = 5;
-
-/// An older event shows its day in place of its seconds.
-const DAY_US: i64 = 86_400_000_000;
 
 /// A table, and where to draw it.
 struct TableView<'a, T: 'static> {
@@ -110,11 +108,11 @@ fn events(state: &State, area: Rect, buffer: &mut Buffer) {
 
 fn event_line(state: &State, event: &ClusterEvent, cells: usize) -> Line<'static> {
     let theme = state.theme;
-    let age_us = state.now.0.saturating_sub(event.at.0);
-    let time = if age_us < DAY_US {
+    let age_days = state.now.since(event.at).as_secs() / DAY.as_secs();
+    let time = if age_days == 0 {
         format::clock(event.at, &state.zone)
     } else {
-        pad(&format!("{} d ago", age_us / DAY_US), 8)
+        pad(&format!("{age_days} d ago"), 8)
     };
     let style = match event.what.severity() {
         Severity::Good => theme.good(),

@@ -1,5 +1,7 @@
 //! The top of the pane: whether the chat is well, and if not, what to do.
 
+use std::time::Duration;
+
 use chat_protocol::health::{Alarm, AlarmLevel, Presence};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -14,8 +16,8 @@ use crate::text::theme::Theme;
 use crate::text::wrap::wrap;
 use crate::view::drawing::draw_lines;
 
-/// If no update comes for this many microseconds, the pane marks its data as stale.
-const STALE_AFTER_US: i64 = 3_500_000;
+/// If no update comes for this long, the pane marks its data as stale.
+const STALE_AFTER: Duration = Duration::from_millis(3500);
 
 /// Draws the answer in a few words, and how many nodes and bridges are up.
 pub fn draw_header(state: &State, alarms: &[Alarm], area: Rect, buffer: &mut Buffer) {
@@ -24,7 +26,8 @@ pub fn draw_header(state: &State, alarms: &[Alarm], area: Rect, buffer: &mut Buf
     let mut spans = Vec::new();
     if let Some(at) = cluster.at {
         let is_paused = state.monitor.is_paused();
-        let is_old = !is_paused && !(0..=STALE_AFTER_US).contains(&(state.now.0 - at.0));
+        let age = state.now.checked_since(at);
+        let is_old = !is_paused && age.is_none_or(|age| age > STALE_AFTER);
         spans.push(badge(theme, alarms, is_old));
         if is_paused || is_old {
             let word = if is_old { "OLD" } else { "PAUSED" };

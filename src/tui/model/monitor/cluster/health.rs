@@ -46,10 +46,7 @@ impl Cluster {
             } else {
                 ClusterEventKind::Alarm(text)
             };
-            let at = Ts(event
-                .at
-                .0
-                .saturating_add(now.0.saturating_sub(health.time.0)));
+            let at = event.at.shifted(now.offset_us(health.time));
             record(&mut self.events, at, &event.node, what);
         }
         let is_told = |node: &str| {
@@ -68,7 +65,7 @@ impl Cluster {
     /// Puts a node's own samples before those that the client has. `time` is the node's.
     pub(crate) fn begin_samples(&mut self, now: Ts, node: &str, time: Ts, samples: &[LoadSample]) {
         if let Some(node) = self.nodes.get_mut(node) {
-            node.prepend(samples, now.0.saturating_sub(time.0));
+            node.prepend(samples, now.offset_us(time));
         }
     }
 

@@ -1,19 +1,20 @@
 //! One node and its history over the last minutes.
 
 use std::collections::VecDeque;
+use std::time::Duration;
 
 use chat_protocol::Ts;
 use chat_protocol::health::LoadSample;
 use chat_protocol::stats::NodeFigures;
+use chat_protocol::time::MINUTE;
 
 use super::push_sample;
 
-/// The length of "the last minute" in microseconds. It includes an extra half second, because statistics may arrive
-/// late.
-const MINUTE_US: i64 = 60_500_000;
+/// The length of "the last minute". It includes an extra half second, because statistics may arrive late.
+const LAST_MINUTE: Duration = Duration::from_millis(60500);
 
-/// The shortest time between two updates, in microseconds, over which CPU use can be measured.
-const CPU_FROM_US: i64 = 200_000;
+/// The shortest time between two updates over which CPU use can be measured.
+const CPU_FROM: Duration = Duration::from_millis(200);
 
 /// A node, with its state and its last samples.
 #[derive(Clone, Debug)]
@@ -71,9 +72,9 @@ impl MonitoredNode {
     pub(super) fn add_sample(&mut self, load: LoadSample) {
         let last = self.samples.back();
         let cpu_percent = last.and_then(|last| {
-            let passed_us = load.at.0.saturating_sub(last.at.0);
+            let passed = load.at.since(last.at);
             let used_ms = load.cpu_ms.checked_sub(last.cpu_ms)?;
-            (passed_us >= CPU_FROM_US).then(|| used_ms as f64 * 1e5 / passed_us as f64)
+            (passed >= CPU_FROM).then(|| used_ms as f64 * 1e5 / passed.as_micros() as f64)
         });
         let sample = Sample {
             at: load.at,
@@ -99,7 +100,7 @@ impl MonitoredNode {
     pub(super) fn prepend(&mut self, earlier: &[LoadSample], ahead_us: i64) {
         let later = std::mem::take(&mut self.samples);
         for load in earlier {
-            let at = Ts(load.at.0.saturating_add(ahead_us).max(0));
+            let at = load.at.shifted(ahead_us).max(Ts(0));
             if later.front().is_some_and(|first| at < first.at) {
                 self.add_sample(LoadSample { at, ..*load });
             }
@@ -119,9 +120,9 @@ impl MonitoredNode {
         let first = newest
             .take_while(|sample| sample.cpu_ms <= std::mem::replace(&mut after, sample.cpu_ms))
             .last()?;
-        let passed_us = last.at.0.saturating_sub(first.at.0);
+        let passed = last.at.since(first.at);
         let used_ms = (last.cpu_ms - first.cpu_ms) as f64;
-        (passed_us >= CPU_FROM_US).then(|| used_ms * 1e5 / passed_us as f64)
+        (passed >= CPU_FROM).then(|| used_ms * 1e5 / passed.as_micros() as f64)
     }
 
     /// Returns how much a counter rose in the last minute, or since monitoring began if that is more recent. Allows for
@@ -133,7 +134,7 @@ impl MonitoredNode {
         let mut risen = 0u64;
         let mut after = of(last);
         for sample in self.samples.iter().rev().skip(1) {
-            if last.at.0.saturating_sub(sample.at.0) > MINUTE_US {
+            if last.at.since(sample.at) > LAST_MINUTE {
                 return risen;
             }
             let before = of(sample);
@@ -148,9 +149,9 @@ impl MonitoredNode {
     pub fn growth_per_hour(&self) -> Option<i64> {
         let first = self.samples.front()?;
         let last = self.samples.back()?;
-        let passed_us = last.at.0 - first.at.0;
+        let passed = last.at.since(first.at);
         let grown = last.store_bytes as f64 - first.store_bytes as f64;
-        (passed_us >= 30_000_000).then(|| (grown * 3.6e9 / passed_us as f64) as i64)
+        (passed >= MINUTE / 2).then(|| (grown * 3.6e9 / passed.as_micros() as f64) as i64)
     }
 
     /// Applies the function `of` to each of the node's links that is up, and returns the largest result.
