@@ -38,7 +38,7 @@ const LAYERS: &[(&str, &str)] = &[
     ),
     (
         "tui::reading",
-        "visibility paging replies reader folding selection first_unread unread on_screen read_marker refresh attention navigation jump",
+        "visibility pagination replies reader folding selection first_unread unread on_screen read_marker refresh attention navigation jump",
     ),
     (
         "tui::rooms",

@@ -141,14 +141,14 @@ pub struct State {
     /// A message that contains one of these words counts as a mention of the user.
     pub words: Arc<[String]>,
     /// When the bell last rang, so that many messages at once ring it only once.
-    pub rung: Option<Ts>,
+    pub last_bell_at: Option<Ts>,
     /// The notification that waits because the bell rang only a moment ago.
     pub held_back: Option<HeldBack>,
     /// When the user last pressed a key, pasted, clicked or focused the window.
-    pub pressed: Option<Ts>,
+    pub last_input_at: Option<Ts>,
     /// The time of the first key press since the drafts were last saved. Two seconds later, the client saves the drafts
     /// again.
-    pub touched: Option<Ts>,
+    pub unsaved_input_since: Option<Ts>,
     /// The window's title.
     pub title: String,
     /// The short message to the user on the bottom line of the screen.
@@ -369,10 +369,10 @@ impl State {
             plain: false,
             hides_joins: false,
             words: Arc::default(),
-            rung: None,
+            last_bell_at: None,
             held_back: None,
-            pressed: Some(now),
-            touched: None,
+            last_input_at: Some(now),
+            unsaved_input_since: None,
             title: String::new(),
             flash: None,
             refused: None,

@@ -79,7 +79,7 @@ pub(crate) struct Counting {
     /// The messages that have notified from outside their rooms. Each may come again, in another notice or after a join.
     pub announced: RecentIds,
     /// The rooms and times of the newest messages that have rung. A thread's state tells only the time of its last reply.
-    pub rung: VecDeque<(String, Ts)>,
+    pub recent_bells: VecDeque<(String, Ts)>,
     /// The replies that are mentions, and whose `new_message` may still be on its way.
     pub notifying_replies: RecentIds,
     /// When a request has last failed, so that the next one waits.

@@ -71,14 +71,14 @@ pub(crate) fn has_rung(state: &State, at: usize, message: &Message) -> bool {
 }
 
 fn has_rung_for(state: &State, at: usize, ts: Ts) -> bool {
-    let mut rung = state.counting.rung.iter();
-    rung.any(|(room, time)| *time == ts && *room == state.rooms[at].name)
+    let mut bells = state.counting.recent_bells.iter();
+    bells.any(|(room, time)| *time == ts && *room == state.rooms[at].name)
 }
 
 fn remember_ring(state: &mut State, at: usize, ts: Ts) {
-    let rung = &mut state.counting.rung;
-    rung.truncate(RECENT_NOTIFICATIONS_MAX - 1);
-    rung.push_front((state.rooms[at].name.clone(), ts));
+    let bells = &mut state.counting.recent_bells;
+    bells.truncate(RECENT_NOTIFICATIONS_MAX - 1);
+    bells.push_front((state.rooms[at].name.clone(), ts));
 }
 
 /// Notifies the user of mentions from the time without a connection, of which the client has only the number.
@@ -221,13 +221,13 @@ pub(crate) fn alert(state: &mut State, title: &str, words: &str) -> Vec<Effect> 
 }
 
 fn notice_effects(state: &mut State, notice: DesktopNotification) -> Vec<Effect> {
-    state.rung = Some(state.now);
+    state.last_bell_at = Some(state.now);
     vec![Effect::Bell, Effect::Notify(notice)]
 }
 
 fn rang_recently(state: &State) -> bool {
-    let rung = state.rung;
-    rung.is_some_and(|rung| rung.is_within_last(RING_INTERVAL, state.now))
+    let last_bell_at = state.last_bell_at;
+    last_bell_at.is_some_and(|at| at.is_within_last(RING_INTERVAL, state.now))
 }
 
 /// Returns the effect that sets the window's title to the shown room and the unread count, or `None` if the title is

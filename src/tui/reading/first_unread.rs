@@ -4,7 +4,7 @@ use chat_protocol::MessageId;
 use chat_protocol::server::{History, Message};
 
 use super::replies;
-use super::{paging, reader, visibility};
+use super::{pagination, reader, visibility};
 use crate::model::room::{ScrollPosition, TuiRoom};
 use crate::model::state::{Destination, State};
 use crate::model::timeline::{HistoryEdge, ItemPosition};
@@ -73,7 +73,7 @@ fn open_at(state: &mut State, place: Option<ItemPosition>, stays: bool) {
             }
         }
         (None, Some(first)) if !stays && room.timeline.older != HistoryEdge::End => {
-            if paging::request_around(state, at, &first.id) {
+            if pagination::request_around(state, at, &first.id) {
                 state.rooms[at].count.opening = Opening::Loading(first.id);
             }
         }

@@ -7,7 +7,7 @@ use chat_protocol::server::History;
 use super::reader;
 use super::replies;
 use super::selection;
-use super::{first_unread, navigation, on_screen, paging};
+use super::{first_unread, navigation, on_screen, pagination};
 use crate::conversation;
 use crate::model::room::room_title;
 use crate::model::selection::MessageTarget;
@@ -39,7 +39,7 @@ pub fn resume(state: &mut State, room: &str, id: &MessageId) {
 
 /// Requests the page of history that ends with this message, and waits for it.
 fn request_page(state: &mut State, at: usize, id: &MessageId) {
-    if paging::request_around(state, at, id) {
+    if pagination::request_around(state, at, id) {
         reader::seek(state, Destination::Message(id.clone()));
     } else {
         state.show_flash("cannot load this message without a connection");

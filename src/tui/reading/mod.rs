@@ -6,7 +6,7 @@ pub(super) mod folding;
 pub(super) mod jump;
 pub(super) mod navigation;
 pub(super) mod on_screen;
-pub(super) mod paging;
+pub(super) mod pagination;
 pub(super) mod read_marker;
 pub(super) mod reader;
 pub(super) mod refresh;

@@ -7,7 +7,7 @@
 
 use chat_protocol::MessageId;
 
-use super::paging::prefetch;
+use super::pagination::prefetch;
 use crate::model::room::{ScrollPosition, TuiRoom};
 use crate::model::selection::MessageTarget;
 use crate::model::state::{Destination, State};

@@ -260,7 +260,7 @@ fn a_page_requested_before_jumping_to_the_newest_message_is_ignored() {
 }
 
 #[test]
-fn paging_gets_past_thousands_of_messages_from_ignored_users() {
+fn scrolling_gets_past_thousands_of_messages_from_ignored_users() {
     let mut world = Simulation::with(5000, &[1, 2, 4999]);
     world.apply(&Step::Ignore);
     world.settle();

@@ -46,7 +46,7 @@ use crate::offline::{other_server, pinned_files, showing, sync};
 use crate::people::{members, on_demand};
 use crate::reading::replies;
 use crate::reading::{
-    attention, first_unread, on_screen, paging, read_marker, reader, refresh, selection,
+    attention, first_unread, on_screen, pagination, read_marker, reader, refresh, selection,
 };
 use crate::rooms::quotes;
 use crate::rooms::{links, places};
@@ -77,7 +77,7 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
     if is_input || matches!(event, TuiEvent::Focus(true)) {
         state.has_slept = false;
         state.awaits_key = false;
-        state.pressed = Some(state.now);
+        state.last_input_at = Some(state.now);
     }
     if is_input {
         seen::confirm(state);
@@ -103,7 +103,7 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
             handle_key(state, &key)
         }
         TuiEvent::Paste(text) => {
-            state.touched.get_or_insert(state.now);
+            state.unsaved_input_since.get_or_insert(state.now);
             typing::make_way(state, PanelInput::Paste(&text));
             paste(state, &text)
         }
@@ -143,7 +143,7 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
 }
 
 fn handle_key(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
-    state.touched.get_or_insert(state.now);
+    state.unsaved_input_since.get_or_insert(state.now);
     let may_only_close =
         (state.has_dialog() || state.intent.removal.is_some()) && state.composer().is_empty();
     if let Some(effects) = removing::answer(state, key) {
@@ -190,7 +190,7 @@ fn follow_up(state: &mut State, is_frequent: bool, effects: &mut Vec<Effect>) {
     effects.extend(uploading::follow_up(state));
     opening::follow_up(state);
     selection::keep_visible(state, is_frequent);
-    paging::prefetch(state);
+    pagination::prefetch(state);
     first_unread::open_room(state);
     replies::fold(state);
     refresh::request_page(state);
@@ -232,13 +232,13 @@ fn tick(state: &mut State, now: Ts) -> Vec<Effect> {
         room.typing.retain(|_, (_, until)| now < *until);
     }
     let mut effects = attention::catch_up(state);
-    let touched = state.touched;
-    if touched.is_some_and(|touched| !touched.is_within_last(SAVE_DRAFTS_AFTER, now)) {
-        state.touched = None;
+    let unsaved_since = state.unsaved_input_since;
+    if unsaved_since.is_some_and(|since| !since.is_within_last(SAVE_DRAFTS_AFTER, now)) {
+        state.unsaved_input_since = None;
         effects.push(Effect::KeepDrafts(OnDisk::Later));
     }
     // Only the monitor and `/whoami` show the round trip.
-    let is_typing_command = touched.is_some() && state.composer().text().starts_with('/');
+    let is_typing_command = unsaved_since.is_some() && state.composer().text().starts_with('/');
     let ping_due = state.pinged.is_none_or(|pinged| {
         (state.monitor.open || is_typing_command) && !pinged.is_within_last(PING_INTERVAL, now)
     });

@@ -35,7 +35,7 @@ pub(crate) fn finish(state: &mut State, result: Result<String, String>) {
         Ok(text) if text.trim_end() == state.composer().text() => {}
         Ok(text) => {
             state.composer_mut().set_text(text.trim_end());
-            state.touched.get_or_insert(state.now);
+            state.unsaved_input_since.get_or_insert(state.now);
         }
         Err(why) => state.flash_error(why),
     }

@@ -57,7 +57,7 @@ impl State {
     }
 
     pub(crate) fn is_unattended(&self) -> bool {
-        let input = self.pressed;
+        let input = self.last_input_at;
         input.is_some_and(|input| !input.is_within_last(UNATTENDED_AFTER, self.now))
     }
 

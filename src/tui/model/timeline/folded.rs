@@ -54,7 +54,7 @@ impl Timeline {
         self.folded.hidden.contains(id) || self.folded.pointers.contains_key(id)
     }
 
-    /// Drops the oldest hidden replies beyond their limit. The outermost stay, because paging needs their times.
+    /// Drops the oldest hidden replies beyond their limit. The outermost stay, because pagination needs their times.
     pub(super) fn drop_hidden_replies(&mut self) {
         if self.items.len() <= WINDOW_ITEMS_MAX || self.folded.hidden.len() <= HIDDEN_MAX {
             return;

@@ -78,7 +78,7 @@ function addResults(context: UpdateContext, frame: Frame<"found">): void {
   const newResults = frame.messages.filter((message) => !knownIds.has(message.id));
   if (knownIds.size === 0) search.notes = frame.notes ?? [];
   search.results.push(...newResults);
-  // Stops paging if the response had no new result, because the next request would be identical to the last.
+  // Stops the pagination if the response had no new result, because the next request would be identical to the last.
   search.more = frame.more && newResults.length > 0;
   search.partial = frame.indexed === false;
   search.phase = "done";
