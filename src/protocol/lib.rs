@@ -21,6 +21,7 @@ pub mod paging;
 mod people;
 pub mod register;
 pub mod requests;
+pub mod slash_commands;
 mod texts;
 pub mod time;
 pub mod time_units;

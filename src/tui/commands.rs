@@ -1,6 +1,7 @@
-//! The table of slash commands.
+//! Runs slash commands. Their names, arguments and help are in `src/protocol/slash_commands/table.rs`.
 
 use chat_common::nearest_word::nearest;
+use chat_protocol::slash_commands::TerminalCommand;
 use chat_protocol::typed_line::TypedLine;
 
 use self::support::{reject, split_word};
@@ -25,147 +26,6 @@ mod support;
 mod target;
 mod trial;
 
-pub struct SlashCommand {
-    /// The names that the user can type after the slash. Help shows only the first one.
-    pub names: &'static [&'static str],
-    /// The arguments as help shows them, such as `NAME [TEXT]`.
-    pub arguments: &'static str,
-    pub help: &'static str,
-    handler: Handler,
-    /// More words are refused, so that no command acts on something other than what was typed.
-    words_max: usize,
-}
-
-enum Handler {
-    WithoutWords(fn(&mut State) -> Outcome),
-    WithWords(fn(&mut State, &str) -> Outcome),
-}
-
-/// All commands, in the order in which help shows them.
-#[rustfmt::skip]
-pub const COMMANDS: &[SlashCommand] = &[
-    command(&["msg", "query", "q", "m", "dm"], "NAME[,NAME…] [TEXT]", "direct message to one person, to several, or to yourself", rooms::message),
-    command(&["join", "j"], "ROOM", "join a room (channel), or create one with this name", rooms::join),
-    command(&["leave", "part", "close"], "[ROOM]", "leave a room, or close a conversation", rooms::leave).at_most(1),
-    without_words(&["rooms", "list"], "all rooms (channels)", rooms::rooms),
-    command(&["search", "find", "s", "lastlog"], "[WORDS]", "search messages; filters: from: in: has: on: before: after:", messages::search),
-    without_words(&["mentions"], "mentions and replies in all rooms", reading::mentions),
-    without_words(&["next"], "next unread room or thread, mentions first", reading::next),
-    command(&["read"], "[ROOM]", "mark a room as read", reading::read).at_most(1),
-    without_words(&["readall"], "mark all rooms as read", reading::read_all),
-    without_words(&["unread"], "mark the newest message as unread", reading::unread),
-    command(&["reply", "r"], "TEXT", "reply to the marked message, or to the newest of somebody else", messages::reply),
-    command(&["also"], "[TEXT]", "reply, and also send the reply to the room; without a text, your last reply", messages::also),
-    without_words(&["thread"], "open the newest thread", reading::thread),
-    without_words(&["threads"], "the threads that you follow", attention::threads),
-    without_words(&["follow"], "follow this thread: each reply notifies you", attention::follow),
-    without_words(&["unfollow"], "stop following this thread", attention::unfollow),
-    command(&["replies"], "[fold|show]", "fold replies into their threads, or show them", reading::replies).at_most(1),
-    command(&["react"], "EMOJI", "react to the newest message, or remove your reaction", messages::react),
-    command(&["edit", "e"], "[TEXT]", "edit your last message", messages::edit),
-    command(&["delete"], "[NAME]", "delete your last message, or a person's", messages::delete).at_most(1),
-    command(&["me"], "TEXT", "say what you are doing, in italics", messages::send_action),
-    command(&["urgent"], "TEXT", "page the mentioned people repeatedly, until one acknowledges", attention::urgent),
-    command(&["ack"], "[WORDS|all]", "acknowledge the page that is shown, the one with these words, or all", attention::acknowledge),
-    command(&["resolve"], "[WORDS]", "resolve the page that you have sent or acknowledged, or the one with these words", attention::resolve),
-    command(&["pages"], "[WORDS]", "list the open and the acknowledged pages", attention::pages),
-    command(&["oncall"], "[WORDS]", "the on-call schedule, with its rotations and escalations; cover (override, swap) a shift", crate::admin::open_shifts),
-    command(&["file", "attach", "upload"], "PATH", "attach a file to your next message", messages::file),
-    without_words(&["files"], "the files of this room", messages::files),
-    command(&["forward"], "ROOM", "forward the newest message with its files to a room, or to @NAME", messages::forward).at_most(1),
-    without_words(&["pin"], "pin the newest message", reading::pin),
-    without_words(&["unpin"], "unpin the newest pinned message", reading::unpin),
-    without_words(&["pins"], "pinned messages of this room", reading::pins),
-    without_words(&["save"], "save the newest message for later, or unsave it", later::save),
-    command(&["remind"], "WHEN [TEXT]", "be reminded of the text, or of the newest message: 30m, in 2 hours, 14:00, tomorrow or monday 09:00", later::remind),
-    without_words(&["saved"], "your saved messages and reminders", later::list),
-    command(&["lost"], "[resend|dismiss]", "the messages that a restore from a backup has lost; send yours again", crate::offline::lost_messages::command).at_most(1),
-    without_words(&["link"], "copy a link (URL) to the newest message", reading::link),
-    command(&["open"], "[LINK]", "go to the message that a link leads to", reading::open).at_most(1),
-    without_words(&["resend"], "send failed messages again", messages::resend),
-    without_words(&["discard"], "discard failed messages", messages::discard),
-    without_words(&["who", "names", "members"], "the members of this room, online or not", rooms::who),
-    command(&["whois", "whowas"], "NAME", "a person's card: who they are, and when they last wrote", people::whois).at_most(1),
-    command(&["invite"], "[NAME…|ROOM…]", "bring people into this room; with rooms or nothing: an invitation to the chat; add external [until DATE] for an outsider", rooms::invite),
-    command(&["group"], "[NAME [PERSON…|off]]", "groups such as @oncall; for administrators: create one or set its people; off deletes it", attention::group),
-    command(&["ignore"], "[NAME]", "hide a person's messages, or show them again", people::ignore).at_most(1),
-    command(&["topic"], "[TEXT]", "show or set the room's topic; - clears it", rooms::topic),
-    command(&["create"], "&ROOM [NAME…]", "create a private room, which only you and these people see", private_rooms::create),
-    command(&["add"], "NAME…", "add people to this private room; they can read its history", private_rooms::add),
-    command(&["expel", "kick"], "NAME…", "remove somebody, or yourself, from this private room", private_rooms::expel),
-    command(&["moderator", "manager"], "NAME…", "make a member a moderator of this private room", private_rooms::manager),
-    command(&["room"], "rename NEW|archive|unarchive|archived", "rename or archive this room (channel), bring it back, or list the archived rooms", room_states::room),
-    command(&["remove"], "[ROOM]", "remove an empty room", rooms::remove).at_most(1),
-    command(&["retain", "retention"], "[DAYS|forever]", "show or set how long the room keeps messages; add everywhere for the whole chat", retention::retain),
-    command(&["status"], "[--for WHEN] [TEXT]", "show or set your status, with --for until that time; - clears it", profile::status),
-    command(&["fullname"], "[TEXT]", "show or set your full name; - clears it", profile::full_name),
-    command(&["picture"], "[PATH|off]", "set or remove your profile picture", profile::picture),
-    without_words(&["away"], "mark yourself away; /status TEXT tells others why", settings::away),
-    without_words(&["back"], "clear your away status", settings::back),
-    command(&["notify"], "[all|mentions|none]", "show notification settings and phones, or set this room's level; words WORD…: keywords that highlight and notify; ntfy URL, mail ADDRESS: push and pages on your phone; test; names on|off: your name without @ notifies you; urgent on|off, alarms on|off: these notify in quiet hours", notifications::notify),
-    command(&["dnd"], "[1h|off]", "do not disturb: pause (snooze) notifications on all your devices", notifications::do_not_disturb),
-    command(&["favourite", "star"], "[ROOM]", "add a room to your favourites, or remove it", settings::favourite).at_most(1),
-    command(&["number"], "1-9", "give this room a number, on this device", crate::rooms::list::set_number).at_most(1),
-    command(&["mute"], "[ROOM]", "mute or unmute a room: only mentions count as unread", settings::mute),
-    command(&["quiet"], "[HH:MM-HH:MM]", "hours without bell and notifications, or off", notifications::quiet),
-    command(&["offline"], "[on|off|delete]", "keep recent, pinned and saved messages on this device, for outages", settings::offline).at_most(1),
-    without_words(&["plain"], "turn Markdown formatting off or on", settings::plain),
-    command(&["theme"], "[THEME]", "dark, light, or terminal: the terminal's own", settings::theme).at_most(1),
-    command(&["password", "passwd"], "[undo]", "set a password, so that you have an account", settings::password),
-    command(&["signin", "login"], "NAME", "sign in to your account", administration::sign_in).at_most(1),
-    command(&["nick"], "NAME", "change your name", administration::nick),
-    without_words(&["whoami"], "your name, your node and the connection", people::whoami),
-    command(&["code"], "[CODE]", "a QR code that signs you in on another device; with a code, use it here", administration::code),
-    command(&["codes"], "[off ID]", "list sign-in codes and invitations, or revoke one", administration::codes).at_most(2),
-    without_words(&["devices"], "where you are signed in", account_security::devices),
-    command(&["signout"], "NUMBER|others|all", "sign out one of /devices or all others; all also revokes your tokens", account_security::sign_out).at_most(1),
-    without_words(&["logout"], "sign out here, and delete what this device has stored", account_security::log_out),
-    command(&["2fa"], "[on|off]", "two-factor authentication; owners: /2fa required", account_security::second_factor).at_most(1),
-    without_words(&["former"], "switch back to the guest that you were before /code", administration::former),
-    command(&["app", "apps"], "[NAME ROOM…]", "list your apps, or create a token with which a script sends to these rooms; --read creates a bot, /app NAME off revokes it", administration::app),
-    command(&["hook", "webhook"], "NAME", "a webhook: a URL with which other tools post to this room", administration::hook).at_most(1),
-    command(&["admin", "administration"], "[LIST]", "administration: people, invitations, rooms, groups, apps, audit log, team and status", crate::admin::open),
-    command(&["silence"], "NAME MINUTES [REASON]", "for moderators: stop somebody from writing; 0 minutes undoes it", private_rooms::silence),
-    command(&["private"], "[NAME…]", "for administrators: make this public room private for these people", private_rooms::private),
-    command(&["team"], "[name|rooms|invite]", "for administrators: the team's name, first rooms and invitation link", administration::team),
-    without_words(&["people"], "for administrators: everybody of the last 30 days", administration::people),
-    command(&["rename"], "NAME NEWNAME [keep|free]", "for administrators: give somebody another name; the old one stays theirs, unless you add free", room_states::rename).at_most(3),
-    command(&["external"], "[NAME add|remove ROOM…]", "for administrators: list the external members, or change one; also NAME until DATE, NAME off", room_states::external),
-    command(&["reset"], "NAME", "for administrators: a code with which somebody chooses a new password", administration::reset).at_most(1),
-    command(&["ban", "deactivate"], "NAME [REASON]", "for administrators: ban (deactivate) an account", administration::ban),
-    command(&["unban"], "NAME", "for administrators: lift a ban", administration::unban).at_most(1),
-    command(&["erase"], "NAME", "for owners: ban somebody, and erase all that they wrote; asks first", administration::erase).at_most(2),
-    command(&["role", "rank"], "NAME ROLE", "for owners: set a person's role: administrator or member", administration::rank).at_most(2),
-    command(&["access"], "[open|invite-only]", "for owners: let everybody in, or make the chat invite-only", administration::access),
-    command(&["audit"], "[older]", "for administrators: the audit log", administration::audit).at_most(1),
-    without_words(&["health"], "for administrators: alarms, nodes and bridges", administration::health),
-    command(&["help", "h", "?"], "[WORD]", "keys and commands", help),
-    command(&["trial"], "[stop|alert|runbook]", "the steps of the trial: a failover, an alert, and reading offline", trial::run).at_most(1),
-    without_words(&["quit", "exit"], "quit; unsent messages are kept", settings::quit),
-];
-
-/// The commands that delete something or change somebody's access. They run only after a typed slash, so that no
-/// sentence in the switcher can pick them.
-#[rustfmt::skip]
-pub(crate) const GUARDED_COMMANDS: &[&str] = &[
-    "access", "add", "app", "ban", "delete", "discard", "erase", "expel", "external", "moderator", "private",
-    "remove", "rename", "reset", "retain", "role", "room", "signout", "silence", "unban",
-    "also", "logout", "lost", "resolve", "save", "unfollow", "unpin",
-];
-
-/// The headings under which help lists the commands, each with the first command below it.
-pub(crate) const COMMAND_SECTIONS: &[(&str, &str)] = &[
-    ("msg", "Commands (// begins a text with a slash)"),
-    ("mentions", "Catching up"),
-    ("reply", "Messages, files, threads and pins"),
-    ("who", "People and rooms"),
-    ("status", "Status, notifications and looks"),
-    ("password", "Account and devices"),
-    ("app", "Apps and webhooks"),
-    ("admin", "Administration and moderation"),
-    ("help", "Help and quitting"),
-];
-
 /// Commands that exist only in other chat programs, each with a hint at what to use here.
 #[rustfmt::skip]
 const FOREIGN_COMMANDS: &[(&[&str], &str)] = &[
@@ -185,57 +45,123 @@ const FOREIGN_COMMANDS_OVER_SSH: &[(&[&str], &str)] = &[
     (&["connect", "server", "reconnect"], "other servers are off over SSH; a lost connection comes back by itself"),
 ];
 
-const fn command(
-    names: &'static [&'static str],
-    arguments: &'static str,
-    help: &'static str,
-    run: fn(&mut State, &str) -> Outcome,
-) -> SlashCommand {
-    SlashCommand {
-        names,
-        arguments,
-        help,
-        handler: Handler::WithWords(run),
-        words_max: usize::MAX,
-    }
-}
-
-const fn without_words(
-    names: &'static [&'static str],
-    help: &'static str,
-    run: fn(&mut State) -> Outcome,
-) -> SlashCommand {
-    SlashCommand {
-        names,
-        arguments: "",
-        help,
-        handler: Handler::WithoutWords(run),
-        words_max: 0,
-    }
-}
-
-impl SlashCommand {
-    const fn at_most(self, words_max: usize) -> SlashCommand {
-        SlashCommand { words_max, ..self }
-    }
-}
-
 /// Runs a command. `line` is the typed text without its leading slash.
 pub fn run(state: &mut State, line: &str) -> Outcome {
     let (name, arguments) = split_word(line);
-    let Some(command) = find(name) else {
+    let Some(command) = TerminalCommand::find(name) else {
         return reject(unknown_command(&name.to_lowercase(), state.ssh.is_in_use));
     };
-    if arguments.split_whitespace().count() > command.words_max {
-        let takes = match command.arguments {
+    let row = command.row();
+    if arguments.split_whitespace().count() > row.words_max {
+        let takes = match row.arguments {
             "" => "no words".to_owned(),
             usage => format!("only {usage}"),
         };
-        return reject(format!("/{name} takes {takes}: {}", command.help));
+        return reject(format!("/{name} takes {takes}: {}", row.help));
     }
-    match command.handler {
-        Handler::WithoutWords(run) => run(state),
-        Handler::WithWords(run) => run(state, arguments),
+    handle(state, command, arguments)
+}
+
+fn handle(state: &mut State, command: TerminalCommand, words: &str) -> Outcome {
+    match command {
+        TerminalCommand::Msg => rooms::message(state, words),
+        TerminalCommand::Join => rooms::join(state, words),
+        TerminalCommand::Leave => rooms::leave(state, words),
+        TerminalCommand::Rooms => rooms::rooms(state),
+        TerminalCommand::Search => messages::search(state, words),
+        TerminalCommand::Mentions => reading::mentions(state),
+        TerminalCommand::Next => reading::next(state),
+        TerminalCommand::Read => reading::read(state, words),
+        TerminalCommand::ReadAll => reading::read_all(state),
+        TerminalCommand::Unread => reading::unread(state),
+        TerminalCommand::Reply => messages::reply(state, words),
+        TerminalCommand::Also => messages::also(state, words),
+        TerminalCommand::Thread => reading::thread(state),
+        TerminalCommand::Threads => attention::threads(state),
+        TerminalCommand::Follow => attention::follow(state),
+        TerminalCommand::Unfollow => attention::unfollow(state),
+        TerminalCommand::Replies => reading::replies(state, words),
+        TerminalCommand::React => messages::react(state, words),
+        TerminalCommand::Edit => messages::edit(state, words),
+        TerminalCommand::Delete => messages::delete(state, words),
+        TerminalCommand::Me => messages::send_action(state, words),
+        TerminalCommand::Urgent => attention::urgent(state, words),
+        TerminalCommand::Ack => attention::acknowledge(state, words),
+        TerminalCommand::Resolve => attention::resolve(state, words),
+        TerminalCommand::Pages => attention::pages(state, words),
+        TerminalCommand::OnCall => crate::admin::open_shifts(state, words),
+        TerminalCommand::File => messages::file(state, words),
+        TerminalCommand::Files => messages::files(state),
+        TerminalCommand::Forward => messages::forward(state, words),
+        TerminalCommand::Pin => reading::pin(state),
+        TerminalCommand::Unpin => reading::unpin(state),
+        TerminalCommand::Pins => reading::pins(state),
+        TerminalCommand::Save => later::save(state),
+        TerminalCommand::Remind => later::remind(state, words),
+        TerminalCommand::Saved => later::list(state),
+        TerminalCommand::Lost => crate::offline::lost_messages::command(state, words),
+        TerminalCommand::Link => reading::link(state),
+        TerminalCommand::Open => reading::open(state, words),
+        TerminalCommand::Resend => messages::resend(state),
+        TerminalCommand::Discard => messages::discard(state),
+        TerminalCommand::Who => rooms::who(state),
+        TerminalCommand::Whois => people::whois(state, words),
+        TerminalCommand::Invite => rooms::invite(state, words),
+        TerminalCommand::Group => attention::group(state, words),
+        TerminalCommand::Ignore => people::ignore(state, words),
+        TerminalCommand::Topic => rooms::topic(state, words),
+        TerminalCommand::Create => private_rooms::create(state, words),
+        TerminalCommand::Add => private_rooms::add(state, words),
+        TerminalCommand::Expel => private_rooms::expel(state, words),
+        TerminalCommand::Moderator => private_rooms::manager(state, words),
+        TerminalCommand::Room => room_states::room(state, words),
+        TerminalCommand::Remove => rooms::remove(state, words),
+        TerminalCommand::Retain => retention::retain(state, words),
+        TerminalCommand::Status => profile::status(state, words),
+        TerminalCommand::FullName => profile::full_name(state, words),
+        TerminalCommand::Picture => profile::picture(state, words),
+        TerminalCommand::Away => settings::away(state),
+        TerminalCommand::Back => settings::back(state),
+        TerminalCommand::Notify => notifications::notify(state, words),
+        TerminalCommand::Dnd => notifications::do_not_disturb(state, words),
+        TerminalCommand::Favourite => settings::favourite(state, words),
+        TerminalCommand::Number => crate::rooms::list::set_number(state, words),
+        TerminalCommand::Mute => settings::mute(state, words),
+        TerminalCommand::Quiet => notifications::quiet(state, words),
+        TerminalCommand::Offline => settings::offline(state, words),
+        TerminalCommand::Plain => settings::plain(state),
+        TerminalCommand::Theme => settings::theme(state, words),
+        TerminalCommand::Password => settings::password(state, words),
+        TerminalCommand::SignIn => administration::sign_in(state, words),
+        TerminalCommand::Nick => administration::nick(state, words),
+        TerminalCommand::WhoAmI => people::whoami(state),
+        TerminalCommand::Code => administration::code(state, words),
+        TerminalCommand::Codes => administration::codes(state, words),
+        TerminalCommand::Devices => account_security::devices(state),
+        TerminalCommand::SignOut => account_security::sign_out(state, words),
+        TerminalCommand::LogOut => account_security::log_out(state),
+        TerminalCommand::TwoFactor => account_security::second_factor(state, words),
+        TerminalCommand::Former => administration::former(state),
+        TerminalCommand::App => administration::app(state, words),
+        TerminalCommand::Hook => administration::hook(state, words),
+        TerminalCommand::Admin => crate::admin::open(state, words),
+        TerminalCommand::Silence => private_rooms::silence(state, words),
+        TerminalCommand::Private => private_rooms::private(state, words),
+        TerminalCommand::Team => administration::team(state, words),
+        TerminalCommand::People => administration::people(state),
+        TerminalCommand::Rename => room_states::rename(state, words),
+        TerminalCommand::External => room_states::external(state, words),
+        TerminalCommand::Reset => administration::reset(state, words),
+        TerminalCommand::Ban => administration::ban(state, words),
+        TerminalCommand::Unban => administration::unban(state, words),
+        TerminalCommand::Erase => administration::erase(state, words),
+        TerminalCommand::Role => administration::rank(state, words),
+        TerminalCommand::Access => administration::access(state, words),
+        TerminalCommand::Audit => administration::audit(state, words),
+        TerminalCommand::Health => administration::health(state),
+        TerminalCommand::Help => help(state, words),
+        TerminalCommand::Trial => trial::run(state, words),
+        TerminalCommand::Quit => settings::quit(state),
     }
 }
 
@@ -246,9 +172,7 @@ pub(crate) fn hold_target(state: &mut State) {
         _ => state.composer().text(),
     };
     match line.trim_start().strip_prefix('/').map(split_word) {
-        Some((name, arguments)) => {
-            target::hold(state, find(name).map(|command| command.names[0]), arguments)
-        }
+        Some((name, arguments)) => target::hold(state, TerminalCommand::find(name), arguments),
         None => state.intent.command = None,
     }
 }
@@ -256,13 +180,13 @@ pub(crate) fn hold_target(state: &mut State) {
 /// Returns whether the line may contain a password. `/password` asks for the password in a separate field, but a user
 /// may type it directly after the command.
 pub fn may_contain_password(line: &str) -> bool {
-    named_in(line).is_some_and(|command| command.names.contains(&"password"))
+    named_in(line) == Some(TerminalCommand::Password)
 }
 
 /// Returns the command that a typed line would run.
-pub(crate) fn named_in(line: &str) -> Option<&'static SlashCommand> {
+pub(crate) fn named_in(line: &str) -> Option<TerminalCommand> {
     match TypedLine::parse(line) {
-        TypedLine::Command(line) => find(split_word(line).0),
+        TypedLine::Command(line) => TerminalCommand::find(split_word(line).0),
         TypedLine::Message(_) => None,
     }
 }
@@ -272,13 +196,6 @@ fn help(state: &mut State, words: &str) -> Outcome {
     Ok(Vec::new())
 }
 
-/// Finds a command by its name without the slash, ignoring case.
-pub fn find(typed: &str) -> Option<&'static SlashCommand> {
-    let typed = typed.to_lowercase();
-    let mut commands = COMMANDS.iter();
-    commands.find(|command| command.names.contains(&typed.as_str()))
-}
-
 /// Returns the error text for an unknown command, with a suggestion.
 fn unknown_command(name: &str, is_over_ssh: bool) -> String {
     let over_ssh = FOREIGN_COMMANDS_OVER_SSH.iter().filter(|_| is_over_ssh);
@@ -286,7 +203,7 @@ fn unknown_command(name: &str, is_over_ssh: bool) -> String {
     if let Some((_, instead)) = elsewhere.find(|(names, _)| names.contains(&name)) {
         return format!("there is no command /{name}: {instead}");
     }
-    let names = COMMANDS.iter().flat_map(|command| command.names);
+    let names = TerminalCommand::ROWS.iter().flat_map(|row| row.names);
     match nearest(name, names.copied()) {
         Some(near) => {
             format!("there is no command /{name}. Did you mean /{near}? /help lists all commands")

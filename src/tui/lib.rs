@@ -20,8 +20,8 @@
 //!
 //! Invariants: only [`runtime`] reads the clock, keys or sockets. [`view`] does not change the state. Text of other
 //! users reaches the screen only through [`text::sanitize`]. All keys are in one list ([`input::keys`]), and all
-//! slash commands in a table ([`commands`]). The help and the switcher, a search for rooms, people and commands, are
-//! built from these two.
+//! slash commands in a table ([`chat_protocol::slash_commands`]). The help and the switcher, a search for rooms, people
+//! and commands, are built from these two.
 
 mod admin;
 mod commands;

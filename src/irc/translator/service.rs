@@ -3,6 +3,7 @@
 use chat_protocol::accounts::UserRef;
 use chat_protocol::requests::TypedRequest;
 use chat_protocol::server::{Message, Results};
+use chat_protocol::slash_commands::IrcCommand;
 use chat_protocol::times::split_minutes;
 use chat_protocol::{ClientFrame, ErrorCode, Refusal, RoomRef, UserName, answer, request};
 
@@ -17,33 +18,6 @@ use crate::render::{Kind, readable};
 /// The number of messages that a search shows.
 const SEARCH_RESULTS: usize = 10;
 
-/// A command's usage, which begins with its name; its handler; and what it does.
-struct Row(
-    &'static str,
-    fn(&mut Translator, &str) -> Result<(), Refusal>,
-    &'static str,
-);
-
-#[rustfmt::skip]
-const COMMANDS: &[Row] = &[
-    Row("help", Translator::service_help, "lists these commands"),
-    Row("token", Translator::show_token, "shows this device's token, to save as your client's password"),
-    Row("rename NAME", Translator::rename_account, "renames your account for everybody"),
-    Row("create &room", Translator::create_room, "creates a private room; /invite adds people"),
-    Row("who [ROOM|WORDS]", Translator::show_people, "lists the people of the chat or of a room, online or not, or finds one"),
-    Row("history ROOM|NICK [NUMBER|more]", Translator::read_back, "shows the newest messages again, or older ones"),
-    Row("pins ROOM|NICK", Translator::show_pins, "shows the pinned messages"),
-    Row("search WORDS", Translator::search, "finds messages; from:NICK, in:ROOM and before:DATE narrow it"),
-    Row("urgent ROOM|NICK TEXT", Translator::send_urgent, "notifies the people it mentions until one of them acknowledges it"),
-    Row("ack [WORDS|all]", Translator::acknowledge, "acknowledges the page that was shown last, the one with these words, or all"),
-    Row("resolve [WORDS]", Translator::resolve_urgent, "resolves the page that you have sent or acknowledged, or the one with these words"),
-    Row("pages [WORDS]", Translator::list_pages, "lists the open and the acknowledged pages"),
-    Row("group [NAME NICK…|NAME off]", Translator::group, "lists the groups such as @oncall; administrators set one"),
-    Row("silence NICK MINUTES [ROOM] [REASON]", Translator::silence, "stops somebody from writing; 0 minutes lifts the silence"),
-    Row("ban NICK [REASON]", Translator::ban, "bans (deactivates) an account"),
-    Row("unban NICK", Translator::unban, "lifts a ban"),
-];
-
 impl Translator {
     pub(super) fn ask_service(&mut self, kind: Kind, text: &str) {
         if self.has(Capability::EchoMessage) {
@@ -54,12 +28,33 @@ impl Translator {
             return;
         }
         let (name, arguments) = next_word(text);
-        let is_named = |row: &&Row| next_word(row.0).0.eq_ignore_ascii_case(name);
-        let Some(Row(usage, handler, _)) = COMMANDS.iter().find(is_named) else {
+        let Some(command) = IrcCommand::find(name) else {
             return self.service_reply(&format!("Unknown command; /msg {SERVICE} help lists them"));
         };
-        if let Err(refusal) = handler(self, arguments) {
+        if let Err(refusal) = self.run_service_command(command, arguments) {
+            let usage = command.row().usage();
             self.service_reply(&format!("{} (usage: {usage})", refusal.message));
+        }
+    }
+
+    fn run_service_command(&mut self, command: IrcCommand, arguments: &str) -> Result<(), Refusal> {
+        match command {
+            IrcCommand::Search => self.search(arguments),
+            IrcCommand::History => self.read_back(arguments),
+            IrcCommand::Urgent => self.send_urgent(arguments),
+            IrcCommand::Ack => self.acknowledge(arguments),
+            IrcCommand::Resolve => self.resolve_urgent(arguments),
+            IrcCommand::Pages => self.list_pages(arguments),
+            IrcCommand::Pins => self.show_pins(arguments),
+            IrcCommand::Who => self.show_people(arguments),
+            IrcCommand::Group => self.group(arguments),
+            IrcCommand::Create => self.create_room(arguments),
+            IrcCommand::Nick => self.rename_account(arguments),
+            IrcCommand::Token => self.show_token(),
+            IrcCommand::Silence => self.silence(arguments),
+            IrcCommand::Ban => self.ban(arguments),
+            IrcCommand::Unban => self.unban(arguments),
+            IrcCommand::Help => self.service_help(),
         }
     }
 
@@ -76,14 +71,14 @@ impl Translator {
         Line::new(&format!("{SERVICE}!{HOST}@{HOST}"), command).param(target)
     }
 
-    fn service_help(&mut self, _: &str) -> Result<(), Refusal> {
-        for Row(usage, _, text) in COMMANDS {
-            self.service_reply(&format!("{usage}: {text}"));
+    fn service_help(&mut self) -> Result<(), Refusal> {
+        for row in IrcCommand::ROWS {
+            self.service_reply(&format!("{}: {}", row.usage(), row.help));
         }
         Ok(())
     }
 
-    fn show_token(&mut self, _: &str) -> Result<(), Refusal> {
+    fn show_token(&mut self) -> Result<(), Refusal> {
         let token = self
             .me
             .as_ref()
@@ -275,30 +270,4 @@ impl Translator {
 pub(super) fn next_word(text: &str) -> (&str, &str) {
     let (word, rest) = text.trim().split_once(' ').unwrap_or((text.trim(), ""));
     (word, rest.trim_start())
-}
-
-#[cfg(test)]
-mod tests {
-    use std::collections::BTreeSet;
-
-    use serde_json::Value;
-
-    use super::*;
-
-    #[test]
-    fn the_commands_are_those_of_the_shared_cases() {
-        let cases: Value =
-            serde_json::from_str(include_str!("../../../tests/cases/commands.json")).unwrap();
-        let all = cases["commands"].as_array().unwrap().iter();
-        let of_irc = all.filter(|it| it["in"].as_array().unwrap().contains(&"irc".into()));
-        let listed = BTreeSet::from_iter(
-            of_irc
-                .map(|it| it["names"][0].as_str().unwrap())
-                .chain(["rename"]),
-        );
-        assert_eq!(
-            BTreeSet::from_iter(COMMANDS.iter().map(|row| next_word(row.0).0)),
-            listed
-        );
-    }
 }

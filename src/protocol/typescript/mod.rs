@@ -1,8 +1,10 @@
-//! Generates the browser's TypeScript types for all frames, and the checks of a server's frames, from the Rust types.
-//! The test in this module compares the result with the committed TypeScript file; with `CHAT_BLESS=1` it writes the file instead.
+//! Generates the browser's TypeScript types for all frames, and the checks of a server's frames, from the Rust types,
+//! and its slash commands from their table. The tests in this module compare the result with the committed TypeScript
+//! files; with `CHAT_BLESS=1` they write the files instead.
 
 mod checks;
 mod requests;
+mod slash_commands;
 
 use std::any::TypeId;
 use std::collections::{BTreeMap, HashSet};
@@ -13,7 +15,7 @@ use ts_rs::{Config, TS, TypeVisitor};
 pub(crate) use self::requests::RequestRows;
 use crate::{ClientFrame, Re, ServerFrame};
 
-const PATH: &str = "web/src/protocol/generated.ts";
+const HEAD: &str = "// Made from src/protocol by `CHAT_BLESS=1 cargo test -p chat-protocol typescript`. Not to be edited.\n";
 
 /// The TypeScript declarations, sorted by name, so that the file does not depend on the order in which `ts-rs` visits
 /// the types.
@@ -46,7 +48,7 @@ impl TypeVisitor for Declarations<'_> {
     }
 }
 
-fn generated() -> String {
+fn frame_types() -> String {
     let config = Config::new().with_large_int("number");
     let mut all = Declarations {
         config: &config,
@@ -61,28 +63,37 @@ fn generated() -> String {
     let request_types = requests.request_types();
     let answer_types = requests.answer_types();
     let all = requests.all;
-    let head = "// Made from src/protocol by `CHAT_BLESS=1 cargo test -p chat-protocol typescript`. Not to be edited.\n";
     let body: Vec<String> = all.by_name.into_values().collect();
     let imports = "import * as check from \"./checks\";\n";
     let checks = checks::generate(&all.definitions);
     format!(
-        "{head}\n{imports}\n{}\n{request_types}\n{answer_types}\n{checks}",
+        "{imports}\n{}\n{request_types}\n{answer_types}\n{checks}",
         body.join("\n")
     )
 }
 
-#[test]
-fn the_generated_typescript_types_are_up_to_date() {
+fn check_file(name: &str, body: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("../..")
-        .join(PATH);
-    let made = generated();
+        .join("../../web/src/protocol")
+        .join(name);
+    let made = format!("{HEAD}\n{body}");
     if std::env::var_os("CHAT_BLESS").is_some() {
         std::fs::write(&path, &made).unwrap();
     }
     let committed = std::fs::read_to_string(&path).unwrap_or_default();
     assert!(
         committed == made,
-        "{PATH} is out of date: CHAT_BLESS=1 cargo test -p chat-protocol typescript"
+        "web/src/protocol/{name} is out of date: CHAT_BLESS=1 cargo test -p chat-protocol typescript"
     );
+}
+
+#[test]
+fn the_generated_typescript_types_are_up_to_date() {
+    check_file("generated.ts", &frame_types());
+}
+
+#[test]
+fn the_generated_slash_commands_are_up_to_date() {
+    check_file("generatedCommands.ts", &slash_commands::names());
+    check_file("generatedCommandHelp.ts", &slash_commands::help());
 }

@@ -3,6 +3,7 @@
 
 use chat_protocol::MessageId;
 use chat_protocol::server::Message;
+use chat_protocol::slash_commands::TerminalCommand;
 use chat_protocol::times::split_reminder;
 
 use crate::model::selection::SelectedMessage;
@@ -14,8 +15,8 @@ use crate::text::message_links;
 use crate::threads::pane;
 use crate::writing::{pins, sending};
 
-/// Keeps the targets of the command that is being typed, and shows the one for `name`.
-pub(super) fn hold(state: &mut State, name: Option<&str>, arguments: &str) {
+/// Keeps the targets of the command that is being typed, and shows the one for `command`.
+pub(super) fn hold(state: &mut State, command: Option<TerminalCommand>, arguments: &str) {
     let mark = state.room().and_then(|room| room.found.clone());
     let place = state.composer_place();
     let held = state.intent.command.take();
@@ -23,7 +24,7 @@ pub(super) fn hold(state: &mut State, name: Option<&str>, arguments: &str) {
     let Some(mut targets) = held.or_else(|| capture(state)) else {
         return;
     };
-    let kind = name.and_then(|name| kind_for(state, name, arguments));
+    let kind = command.and_then(|command| kind_for(state, command, arguments));
     targets.shown = kind.and_then(|kind| {
         targets
             .marked
@@ -55,22 +56,26 @@ fn capture(state: &State) -> Option<CommandTargets> {
     })
 }
 
-fn kind_for(state: &State, command: &str, arguments: &str) -> Option<TargetKind> {
+fn kind_for(state: &State, command: TerminalCommand, arguments: &str) -> Option<TargetKind> {
+    use TerminalCommand::{
+        Delete, Edit, Follow, Forward, Link, Open, Pin, React, Remind, Reply, Save, Thread,
+        Unfollow, Unpin, Unread,
+    };
     Some(match command {
-        "remind"
+        Remind
             if split_reminder(arguments, &state.zone, state.now)
                 .is_some_and(|(_, text)| !text.is_empty()) =>
         {
             return None;
         }
-        "react" | "forward" | "pin" | "save" | "remind" | "link" | "unread" => TargetKind::Any,
-        "follow" | "unfollow" if state.thread.is_none() => TargetKind::Any,
-        "reply" => TargetKind::OfOthers,
-        "edit" => TargetKind::Own,
-        "delete" if arguments.is_empty() => TargetKind::Own,
-        "unpin" => TargetKind::Pinned,
-        "open" if arguments.is_empty() => TargetKind::WithLink,
-        "thread" => TargetKind::Thread,
+        React | Forward | Pin | Save | Remind | Link | Unread => TargetKind::Any,
+        Follow | Unfollow if state.thread.is_none() => TargetKind::Any,
+        Reply => TargetKind::OfOthers,
+        Edit => TargetKind::Own,
+        Delete if arguments.is_empty() => TargetKind::Own,
+        Unpin => TargetKind::Pinned,
+        Open if arguments.is_empty() => TargetKind::WithLink,
+        Thread => TargetKind::Thread,
         _ => return None,
     })
 }

@@ -2,10 +2,10 @@
 
 use std::collections::HashSet;
 
+use chat_protocol::slash_commands::TerminalCommand;
 use chat_protocol::text::clean;
 use unicode_segmentation::UnicodeSegmentation;
 
-use crate::commands::{self, COMMANDS};
 use crate::files::attaching;
 use crate::model::state::{Candidate, Completion, State};
 use crate::people::{full_names, members};
@@ -117,21 +117,32 @@ fn find_candidates<'a>(
     if let Some(name) = begun.strip_prefix('/').filter(|_| at_start) {
         return (command_candidates(name), begun);
     }
-    let command = rest.strip_prefix('/').and_then(commands::find);
-    let arguments = match command.map(|command| command.names[0]) {
-        Some("join") => Some(room_candidates(state, begun.trim_start_matches('#'), "")),
-        Some("leave" | "mute" | "read" | "favourite") => Some(open_room_candidates(state, begun)),
-        Some("forward") if !begun.starts_with('@') => Some(open_room_candidates(state, begun)),
-        Some("msg") if begun.starts_with('#') => Some(room_candidates(state, &begun[1..], "#")),
-        Some("msg") if let Some((_, last)) = begun.rsplit_once(',') => {
+    let command = rest.strip_prefix('/').and_then(TerminalCommand::find);
+    let arguments = match command {
+        Some(TerminalCommand::Join) => {
+            Some(room_candidates(state, begun.trim_start_matches('#'), ""))
+        }
+        Some(
+            TerminalCommand::Leave
+            | TerminalCommand::Mute
+            | TerminalCommand::Read
+            | TerminalCommand::Favourite,
+        ) => Some(open_room_candidates(state, begun)),
+        Some(TerminalCommand::Forward) if !begun.starts_with('@') => {
+            Some(open_room_candidates(state, begun))
+        }
+        Some(TerminalCommand::Msg) if begun.starts_with('#') => {
+            Some(room_candidates(state, &begun[1..], "#"))
+        }
+        Some(TerminalCommand::Msg) if let Some((_, last)) = begun.rsplit_once(',') => {
             return (name_candidates(state, last, "", " "), last);
         }
-        Some("room") => {
+        Some(TerminalCommand::Room) => {
             let words = ["rename", "archive", "unarchive", "archived"];
             Some(word_candidates(&words, begun))
         }
-        Some("replies") => Some(word_candidates(&["fold", "show"], begun)),
-        Some("notify") => {
+        Some(TerminalCommand::Replies) => Some(word_candidates(&["fold", "show"], begun)),
+        Some(TerminalCommand::Notify) => {
             let words = [
                 "all",
                 "mentions",
@@ -150,8 +161,12 @@ fn find_candidates<'a>(
             ];
             Some(word_candidates(&words, begun))
         }
-        Some("remind") => Some(word_candidates(&["30m", "2h", "tomorrow", "3d"], begun)),
-        Some("group") => Some(group_candidates(state, begun.trim_start_matches('@'), "")),
+        Some(TerminalCommand::Remind) => {
+            Some(word_candidates(&["30m", "2h", "tomorrow", "3d"], begun))
+        }
+        Some(TerminalCommand::Group) => {
+            Some(group_candidates(state, begun.trim_start_matches('@'), ""))
+        }
         _ if rest.starts_with("/group ") => Some(name_candidates(
             state,
             begun.trim_start_matches('@'),
@@ -161,15 +176,21 @@ fn find_candidates<'a>(
         _ if matches!(rest, "/notify names" | "/notify urgent" | "/notify alarms") => {
             Some(word_candidates(&["on", "off"], begun))
         }
-        Some("dnd") => Some(word_candidates(&["30m", "1h", "8h", "off"], begun)),
-        Some("msg" | "whois" | "ignore" | "invite" | "external") => Some(name_candidates(
+        Some(TerminalCommand::Dnd) => Some(word_candidates(&["30m", "1h", "8h", "off"], begun)),
+        Some(
+            TerminalCommand::Msg
+            | TerminalCommand::Whois
+            | TerminalCommand::Ignore
+            | TerminalCommand::Invite
+            | TerminalCommand::External,
+        ) => Some(name_candidates(
             state,
             begun.trim_start_matches('@'),
             "",
             " ",
         )),
-        Some("react") => Some(emoji_candidates(begun.trim_start_matches(':'))),
-        Some("retain") => Some(word_candidates(&["forever", "everywhere"], begun)),
+        Some(TerminalCommand::React) => Some(emoji_candidates(begun.trim_start_matches(':'))),
+        Some(TerminalCommand::Retain) => Some(word_candidates(&["forever", "everywhere"], begun)),
         _ if rest.starts_with("/retain ") => Some(word_candidates(&["everywhere"], begun)),
         _ => None,
     };
@@ -219,7 +240,7 @@ fn strip_sign(word: &str, sign: char) -> Option<&str> {
 }
 
 fn command_candidates(begun: &str) -> Vec<Candidate> {
-    let names = COMMANDS.iter().map(|command| command.names[0]);
+    let names = TerminalCommand::ROWS.iter().map(|row| row.name());
     let fitting = names.filter(|name| starts_with(name, begun));
     fitting
         .map(|name| candidate(&format!("/{name}"), " "))

@@ -3,6 +3,7 @@
 use chat_common::private_file::OnDisk;
 use chat_markup::signed_mentions;
 use chat_protocol::password::Password;
+use chat_protocol::slash_commands::TerminalCommand;
 use chat_protocol::typed_line::TypedLine;
 use chat_protocol::{MessageId, request};
 
@@ -24,8 +25,20 @@ use crate::writing::sending;
 const WIDE_MENTIONS_MAX: usize = 50;
 
 /// The commands that write in the shown room or change it, and so may be meant for one that has not opened.
-#[rustfmt::skip]
-const ROOM_COMMANDS: [&str; 12] = ["me", "also", "urgent", "reply", "file", "topic", "add", "invite", "hook", "retain", "room", "private"];
+const ROOM_COMMANDS: [TerminalCommand; 12] = [
+    TerminalCommand::Me,
+    TerminalCommand::Also,
+    TerminalCommand::Urgent,
+    TerminalCommand::Reply,
+    TerminalCommand::File,
+    TerminalCommand::Topic,
+    TerminalCommand::Add,
+    TerminalCommand::Invite,
+    TerminalCommand::Hook,
+    TerminalCommand::Retain,
+    TerminalCommand::Room,
+    TerminalCommand::Private,
+];
 
 /// Handles Enter: sends the composer's text or runs its command. If that fails, the text stays in the composer and the
 /// user sees the reason.
@@ -102,8 +115,7 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
         Err(why) => {
             *state.composer_mut() = previous;
             // People type on without looking, and their next word must not join the last one of the unsent text.
-            let is_direct =
-                commands::named_in(&text).is_some_and(|command| command.names[0] == "msg");
+            let is_direct = commands::named_in(&text) == Some(TerminalCommand::Msg);
             if is_direct
                 && text.split_whitespace().count() > 2
                 && state.composer().before_cursor() == text.trim_end()
@@ -122,8 +134,8 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
 /// two slashes.
 fn send_or_run(state: &mut State, text: &str, reply_to: Option<MessageId>) -> Outcome {
     let has_stayed = state.intent.stayed_in.take() == state.composer_place();
-    let is_one_of = |names: &[&str]| {
-        commands::named_in(text).is_some_and(|command| names.contains(&command.names[0]))
+    let is_one_of = |wanted: &[TerminalCommand]| {
+        commands::named_in(text).is_some_and(|command| wanted.contains(&command))
     };
     let typed = TypedLine::parse(text);
     if matches!(typed, TypedLine::Message(_)) || is_one_of(&ROOM_COMMANDS) {
@@ -142,7 +154,14 @@ fn send_or_run(state: &mut State, text: &str, reply_to: Option<MessageId>) -> Ou
             state.links.answered = reply_to;
             let outcome = commands::run(state, line);
             state.links.answered = None;
-            if outcome.is_err() && is_one_of(&["msg", "join", "create", "open"]) {
+            if outcome.is_err()
+                && is_one_of(&[
+                    TerminalCommand::Msg,
+                    TerminalCommand::Join,
+                    TerminalCommand::Create,
+                    TerminalCommand::Open,
+                ])
+            {
                 state.intent.stayed_in = state.composer_place();
             }
             outcome
@@ -163,8 +182,10 @@ fn edit(state: &mut State, id: MessageId, text: &str) -> Outcome {
 
 /// In a large chat, loads the people whom `/msg Anna Berg` or `@Anna Berg` may mean, and then submits again.
 fn looks_up_full_name(state: &mut State, text: &str) -> bool {
-    let names_person = commands::named_in(text)
-        .is_some_and(|command| ["msg", "urgent"].contains(&command.names[0]));
+    let names_person = matches!(
+        commands::named_in(text),
+        Some(TerminalCommand::Msg | TerminalCommand::Urgent)
+    );
     let done = std::mem::take(&mut state.intent.names_looked_up);
     if !state.directory.on_demand.lacks_people {
         return false;
@@ -221,7 +242,7 @@ fn with_user_names(state: &mut State, text: &str) -> Option<String> {
 /// Also adds the `@` in `/msg Anna Berg hello`, which would otherwise send "Berg hello" to another Anna.
 pub(super) fn with_signs(state: &State, text: &str) -> String {
     let text = with_ascii_mentions(state, text);
-    let is_direct = commands::named_in(&text).is_some_and(|command| command.names[0] == "msg");
+    let is_direct = commands::named_in(&text) == Some(TerminalCommand::Msg);
     match text.trim_start().split_once(' ') {
         Some((command, rest))
             if is_direct

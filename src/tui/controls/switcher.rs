@@ -4,6 +4,7 @@
 //!
 //! Typing rebuilds the list, but arriving messages do not, so that the selected entry stays in place.
 
+use chat_protocol::slash_commands::TerminalCommand;
 use chat_protocol::{RoomRef, UserName};
 use crossterm::event::KeyEvent;
 use ratatui::layout::Position;
@@ -12,7 +13,6 @@ use super::actions::perform;
 use super::submit::with_signs;
 use super::switcher_list::update_switcher;
 pub use super::switcher_list::{apply_rooms, in_sight};
-use crate::commands::GUARDED_COMMANDS;
 use crate::input::keys::Action;
 use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
@@ -23,6 +23,38 @@ use crate::people::{full_names, groups, on_demand};
 use crate::reading::navigation;
 use crate::rooms::{membership, unknown_room};
 use crate::{commands, conversation, layout};
+
+/// The commands that delete something or change somebody's access. They run only after a typed slash, so that no
+/// sentence in the switcher can pick them.
+const GUARDED_COMMANDS: &[TerminalCommand] = &[
+    TerminalCommand::Access,
+    TerminalCommand::Add,
+    TerminalCommand::Also,
+    TerminalCommand::App,
+    TerminalCommand::Ban,
+    TerminalCommand::Delete,
+    TerminalCommand::Discard,
+    TerminalCommand::Erase,
+    TerminalCommand::Expel,
+    TerminalCommand::External,
+    TerminalCommand::LogOut,
+    TerminalCommand::Lost,
+    TerminalCommand::Moderator,
+    TerminalCommand::Private,
+    TerminalCommand::Remove,
+    TerminalCommand::Rename,
+    TerminalCommand::Reset,
+    TerminalCommand::Resolve,
+    TerminalCommand::Retain,
+    TerminalCommand::Role,
+    TerminalCommand::Room,
+    TerminalCommand::Save,
+    TerminalCommand::SignOut,
+    TerminalCommand::Silence,
+    TerminalCommand::Unban,
+    TerminalCommand::Unfollow,
+    TerminalCommand::Unpin,
+];
 
 pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
     let Overlay::Switcher(switcher) = &mut state.overlay else {
@@ -94,15 +126,16 @@ fn accept(state: &mut State) -> Vec<Effect> {
     };
     let target = entry.target.clone();
     let line = switcher.list.input.text();
-    if let EntryTarget::Command(name) = target {
-        if GUARDED_COMMANDS.contains(&name) && !line.starts_with('/') {
+    if let EntryTarget::Command(command) = target {
+        let name = command.row().name();
+        if GUARDED_COMMANDS.contains(&command) && !line.starts_with('/') {
             state.show_flash(format!(
                 "to run this command, type it with its slash: /{name}"
             ));
             return Vec::new();
         }
-        let arguments = arguments(&line, name);
-        if arguments.is_none() && wants_arguments(name) {
+        let arguments = arguments(&line, command);
+        if arguments.is_none() && wants_arguments(command) {
             switcher.list.input.set_text(&format!("/{name} "));
             update_switcher(state, Switcher::find);
             return Vec::new();
@@ -111,7 +144,14 @@ fn accept(state: &mut State) -> Vec<Effect> {
     let switcher = std::mem::take(&mut state.overlay);
     let outcome = open_target(state, &target, &line);
     let leads_elsewhere = match target {
-        EntryTarget::Command(name) => ["msg", "join", "create", "open", "urgent"].contains(&name),
+        EntryTarget::Command(command) => matches!(
+            command,
+            TerminalCommand::Msg
+                | TerminalCommand::Join
+                | TerminalCommand::Create
+                | TerminalCommand::Open
+                | TerminalCommand::Urgent
+        ),
         ref other => !matches!(other, EntryTarget::Act(_)),
     };
     // The user's next words are not meant for the shown room.
@@ -156,8 +196,9 @@ fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
             unknown_room::join(state, name)
         }
         EntryTarget::Act(action) => Ok(perform(state, *action)),
-        EntryTarget::Command(name) => {
-            let arguments = arguments(line, name).unwrap_or_default();
+        EntryTarget::Command(command) => {
+            let name = command.row().name();
+            let arguments = arguments(line, *command).unwrap_or_default();
             let line = with_signs(state, &format!("/{name} {arguments}"));
             let line = full_names::resolve(state, &line).map_err(|ambiguous| {
                 format!(
@@ -170,15 +211,15 @@ fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
     }
 }
 
-/// Returns the arguments in `line`, if `line` has the form `/COMMAND ARGUMENTS` and COMMAND is `name` or one of its
-/// aliases.
-fn arguments<'a>(line: &'a str, name: &str) -> Option<&'a str> {
+/// Returns the arguments in `line`, if `line` has the form `/COMMAND ARGUMENTS` and COMMAND is one of the names of
+/// `command`.
+fn arguments(line: &str, command: TerminalCommand) -> Option<&str> {
     let (typed, arguments) = line.strip_prefix('/')?.split_once(char::is_whitespace)?;
-    let is_same_command = commands::find(typed)?.names[0] == name;
+    let is_same_command = TerminalCommand::find(typed) == Some(command);
     is_same_command.then(|| arguments.trim())
 }
 
-fn wants_arguments(name: &str) -> bool {
-    commands::find(name)
-        .is_some_and(|command| !command.arguments.is_empty() && !command.arguments.starts_with('['))
+fn wants_arguments(command: TerminalCommand) -> bool {
+    let arguments = command.row().arguments;
+    !arguments.is_empty() && !arguments.starts_with('[')
 }

@@ -1,8 +1,8 @@
 //! Opens the switcher, and fills its list: rooms and people, and below them the actions and commands.
 
 use chat_protocol::server::RoomInfo;
+use chat_protocol::slash_commands::TerminalCommand;
 
-use crate::commands::{self, COMMANDS};
 use crate::dialogs::switcher::{ENTRIES_MAX, entry, find_places, rank_matches, show};
 use crate::input::keys::{Action, HelpSection};
 use crate::layout;
@@ -136,22 +136,22 @@ fn actions(state: &State) -> Vec<SwitcherEntry> {
 }
 
 fn slash_commands() -> Vec<SwitcherEntry> {
-    let entries = COMMANDS.iter().map(|command| {
-        let label = format!("/{} {}", command.names[0], command.arguments);
+    let entries = TerminalCommand::ALL.iter().map(|&command| {
+        let row = command.row();
         SwitcherEntry {
-            note: command.help.to_owned(),
-            ..entry(EntryTarget::Command(command.names[0]), label.trim_end())
+            note: row.help.to_owned(),
+            ..entry(EntryTarget::Command(command), &format!("/{}", row.usage()))
         }
     });
     entries.collect()
 }
 
 fn is_typed_command(entry: &SwitcherEntry, typed: &str) -> bool {
-    let EntryTarget::Command(name) = &entry.target else {
+    let EntryTarget::Command(command) = entry.target else {
         return false;
     };
     let Some(typed) = typed.strip_prefix('/') else {
         return false;
     };
-    commands::find(typed).is_some_and(|command| command.names[0] == *name)
+    TerminalCommand::find(typed) == Some(command)
 }

@@ -1,6 +1,7 @@
 //! The state of the switcher, and its entries.
 
 use chat_protocol::server::RoomInfo;
+use chat_protocol::slash_commands::TerminalCommand;
 
 use crate::input::keys::Action;
 use crate::model::picker::Picker;
@@ -44,6 +45,5 @@ pub enum EntryTarget {
     /// A room that the user has yet to join.
     Enter(String),
     Act(Action),
-    /// A slash command, by its name.
-    Command(&'static str),
+    Command(TerminalCommand),
 }

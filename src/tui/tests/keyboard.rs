@@ -1,8 +1,8 @@
 //! Tests the way without Alt, the rooms' numbers, the external editor, and that help cuts nothing.
 
+use chat_protocol::slash_commands::TerminalCommand;
 use crossterm::event::KeyCode;
 
-use crate::commands::COMMANDS;
 use crate::input::composer::CHARS_MAX;
 use crate::input::key::Key;
 use crate::input::keys::BINDINGS;
@@ -87,9 +87,9 @@ fn help_has_every_usage_key_and_name_in_full() {
         let lines = help::text(&TestClient::new(80, 24).state, columns);
         assert!(lines.iter().all(|line| line.width() <= columns));
         let help = letters(&String::from_iter(lines.iter().map(ToString::to_string)));
-        let usages = COMMANDS
+        let usages = TerminalCommand::ROWS
             .iter()
-            .map(|it| format!("/{} {} {}", it.names[0], it.arguments, it.help));
+            .map(|it| format!("/{} {}", it.usage(), it.help));
         let keys = BINDINGS.iter().map(|it| {
             let keys = Vec::from_iter(it.keys.iter().map(Key::label)).join(",");
             let gap = if it.help.is_empty() { "" } else { "·" };

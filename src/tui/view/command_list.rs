@@ -1,11 +1,11 @@
 //! The list of commands that appears while the user types the name of one.
 
+use chat_protocol::slash_commands::{SlashCommand, TerminalCommand};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::drawing::{BORDER, draw_lines, draw_panel, key_hint};
-use crate::commands::{COMMANDS, SlashCommand};
 use crate::input::composer::Purpose;
 use crate::input::keys::Action;
 use crate::model::state::State;
@@ -29,11 +29,11 @@ pub fn draw(state: &State, messages: Rect, buffer: &mut Buffer) {
         return;
     };
     let fits = |command: &&SlashCommand| command.names.iter().any(|name| name.starts_with(typed));
-    let mut found: Vec<&SlashCommand> = COMMANDS.iter().filter(fits).collect();
+    let mut found: Vec<&SlashCommand> = TerminalCommand::ROWS.iter().filter(fits).collect();
     found.sort_by_key(|command| {
         (
             !command.names.contains(&typed),
-            !command.names[0].starts_with(typed),
+            !command.name().starts_with(typed),
         )
     });
     let rows = found
@@ -62,10 +62,7 @@ pub fn draw(state: &State, messages: Rect, buffer: &mut Buffer) {
     let inner = draw_panel(&title, state.theme.quiet(), area, buffer);
     let cells = usize::from(inner.width).saturating_sub(LABEL_CELLS + 1);
     let lines = found.into_iter().map(|command| {
-        let label = pad(
-            &format!("/{} {}", command.names[0], command.arguments),
-            LABEL_CELLS,
-        );
+        let label = pad(&format!("/{}", command.usage()), LABEL_CELLS);
         Line::from(vec![
             Span::styled(format!("{label} "), state.theme.inline_code()),
             Span::raw(truncate(command.help, cells)),

@@ -1,12 +1,12 @@
 //! Help, generated from the tables of keys and commands.
 
+use chat_protocol::slash_commands::TerminalCommand;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Margin, Rect};
 use ratatui::text::{Line, Span};
 
 use super::drawing::BORDER;
 use super::drawing::{draw_lines, draw_panel};
-use crate::commands::{COMMAND_SECTIONS, COMMANDS};
 use crate::input::key::Key;
 use crate::input::keys::{Action, HelpSection};
 use crate::model::state::State;
@@ -66,6 +66,7 @@ const SIGNS: &[(&str, &str)] = &[
     ("@NAME", "a mention: notifies a person"),
     ("@GROUP", "notifies its people; /group lists the groups"),
     ("@here, @room", "notify the room's online members, or all members"),
+    ("//", "begins a text with a slash"),
 ];
 
 /// A key, a command or a sign.
@@ -238,15 +239,10 @@ fn essentials(state: &State, cells: usize) -> Vec<Line<'static>> {
 
 fn entries(state: &State) -> Vec<Entry> {
     let mut entries = Vec::new();
-    let mut section = "";
-    for command in COMMANDS {
-        let begun = COMMAND_SECTIONS
-            .iter()
-            .find(|(first, _)| *first == command.names[0]);
-        section = begun.map_or(section, |(_, title)| title);
+    for command in TerminalCommand::ROWS {
         entries.push(Entry {
-            section,
-            label: format!("/{} {}", command.names[0], command.arguments),
+            section: command.section,
+            label: format!("/{}", command.usage()),
             help: command.help,
             name: "",
             aliases: command.names,

@@ -543,7 +543,7 @@ async fn the_pins_command_shows_pinned_messages_whole() {
         .type_line("/pins\r\n/pins ops\r\n/join ops\r\n/pins")
         .await;
     alice.read_until("-- no pinned messages").await;
-    alice.read_until("-- /pins: show this room's").await;
+    alice.read_until("-- /pins: pinned messages of").await;
     alice.read_until("-- 2 pinned messages:").await;
     for part in [
         "bob: runbook",

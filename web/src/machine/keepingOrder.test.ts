@@ -1,12 +1,12 @@
 /** Tests of muting people, of deleting their messages, and of what a muted user sees. */
 import { describe, expect, test } from "vitest";
+import { COMMANDS } from "../protocol/generatedCommands";
 import { changeDraft, deleteMessage, submitDraft, toggleReaction } from "./messages/composer";
 import { startEdit } from "./messages/editing";
 import { retryNow } from "./session/connection";
 import { retryEntry } from "./messages/outbox";
 import { openRoom } from "./rooms/rooms";
 import { TestClient } from "./testClient";
-import { COMMANDS } from "./commands/commandTable";
 import { MY_UID, wireMessage } from "./testFrames";
 
 const MUTED = {

@@ -3,6 +3,7 @@
 use chat_protocol::accounts::{NewTicket, UserRef};
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::names::{RoomRef, UserName};
+use chat_protocol::slash_commands::TelnetCommand;
 use chat_protocol::text::{act, parse_topic};
 use chat_protocol::typed_line::{TypedLine, words_of};
 use chat_protocol::{ClientFrame, HistoryRange, Refusal, Text, dates};
@@ -10,57 +11,6 @@ use chat_protocol::{ClientFrame, HistoryRange, Refusal, Text, dates};
 use super::line_editing::apply_edits;
 use super::line_parts::{self, write_notice};
 use super::{AwaitedRequest, FIRST_ROOM, HISTORY_MESSAGES, JOIN_MESSAGES, TextMode, name_claim};
-
-/// The commands: how to type each one, and what it does.
-const COMMANDS: &[(&str, &str)] = &[
-    (
-        "/join ROOM",
-        "join a room, or create a new one; /join @NAME to talk with one person",
-    ),
-    (
-        "/create &ROOM",
-        "create a private room; /add NAME adds somebody, /expel NAME removes them",
-    ),
-    ("/leave [ROOM]", "leave this room, or another"),
-    ("/remove [ROOM]", "remove an empty room"),
-    ("/rooms", "list all rooms"),
-    (
-        "/who [ROOM]",
-        "list who is online in this room, or in another",
-    ),
-    ("/msg NAME TEXT", "send a direct message"),
-    ("/me TEXT", "say what you are doing"),
-    (
-        "/urgent TEXT",
-        "notify the people it mentions, such as @oncall, until one of them types /ack",
-    ),
-    (
-        "/ack [WORDS|all]",
-        "acknowledge the last page, or the one with these words; /resolve [WORDS] ends one, /pages [WORDS] lists them",
-    ),
-    (
-        "/group [NAME PERSON…]",
-        "list the groups; administrators set one, or remove it with off",
-    ),
-    ("/topic [TEXT]", "show or set this room's topic"),
-    ("/pins", "show this room's pinned messages"),
-    (
-        "/history [N]",
-        "show the newest messages; /history more for older ones",
-    ),
-    (
-        "/search WORDS",
-        "find messages by words, \"phrases\", dep*, from:NAME, room:ROOM, has:link, on:yesterday, before:2026-11-01",
-    ),
-    (
-        "/code [CODE]",
-        "get a sign-in code for another device, or sign in here with one",
-    ),
-    ("/nick NAME", "change your name"),
-    ("/away, /back", "mark yourself as away, or as back"),
-    ("/help", "list these commands"),
-    ("/quit", "exit"),
-];
 
 /// Why a typed line has no effect: the text of the notice for the person.
 struct InputError(String);
@@ -132,91 +82,93 @@ fn not_sent(refusal: Refusal) -> InputError {
 fn run_command(
     mode: &mut TextMode,
     line: &str,
-    command: &str,
+    typed: &str,
     out: &mut Vec<u8>,
 ) -> Result<(), InputError> {
-    let (verb, rest) = command
-        .split_once(char::is_whitespace)
-        .unwrap_or((command, ""));
+    let (verb, rest) = typed.split_once(char::is_whitespace).unwrap_or((typed, ""));
     let rest = rest.trim();
-    match verb.to_lowercase().as_str() {
-        "help" | "?" => show_help(mode, out),
-        "quit" | "exit" | "bye" => mode.send(ClientFrame::Quit {}),
-        "code" if mode.user.is_none() => name_claim::sign_in(mode, rest, out),
+    let Some(command) = TelnetCommand::find(verb) else {
+        if mode.user.is_none() {
+            name_claim::handle_line(mode, line, out);
+        } else {
+            show_unknown_command(verb, out);
+        }
+        return Ok(());
+    };
+    match command {
+        TelnetCommand::Help => show_help(mode, out),
+        TelnetCommand::Quit => mode.send(ClientFrame::Quit {}),
+        TelnetCommand::Code if mode.user.is_none() => name_claim::sign_in(mode, rest, out),
         _ if mode.user.is_none() => name_claim::handle_line(mode, line, out),
-        "code" if rest.is_empty() => {
+        TelnetCommand::Code if rest.is_empty() => {
             mode.send(ClientFrame::CreateTicket {
                 purpose: NewTicket::Device,
             });
         }
-        "code" => {
+        TelnetCommand::Code => {
             return Err("you are signed in; /quit, and type the code after connecting".into());
         }
-        "join" | "j" => join(mode, rest)?,
-        "query" => join(mode, &format!("@{}", rest.trim_start_matches('@')))?,
+        TelnetCommand::Join => join(mode, rest)?,
+        TelnetCommand::Query => join(mode, &format!("@{}", rest.trim_start_matches('@')))?,
         // Ignores all words after the room's name, because IRC users put a parting message there.
-        "leave" | "part" => leave(
+        TelnetCommand::Leave => leave(
             mode,
             rest.split_whitespace().next().unwrap_or_default(),
             out,
         )?,
-        "create" => create(mode, rest)?,
-        "add" => set_members(mode, rest, true)?,
-        "expel" => set_members(mode, rest, false)?,
-        "remove" => remove(mode, rest)?,
-        "who" | "names" => {
+        TelnetCommand::Create => create(mode, rest)?,
+        TelnetCommand::Add => set_members(mode, rest, true)?,
+        TelnetCommand::Expel => set_members(mode, rest, false)?,
+        TelnetCommand::Remove => remove(mode, rest)?,
+        TelnetCommand::Who => {
             let room = room_or_current(mode, rest)?;
             mode.send_and_wait(AwaitedRequest::Who, ClientFrame::Who { room });
         }
-        "away" => mode.send_and_wait(AwaitedRequest::Away(true), ClientFrame::Away { on: true }),
-        "back" => mode.send_and_wait(AwaitedRequest::Away(false), ClientFrame::Away { on: false }),
-        "nick" => {
+        TelnetCommand::Away => {
+            mode.send_and_wait(AwaitedRequest::Away(true), ClientFrame::Away { on: true })
+        }
+        TelnetCommand::Back => {
+            mode.send_and_wait(AwaitedRequest::Away(false), ClientFrame::Away { on: false })
+        }
+        TelnetCommand::Nick => {
             let name = UserName::parse(rest)?;
             mode.send(ClientFrame::Nick { name });
         }
-        "rooms" | "list" => mode.send_and_wait(AwaitedRequest::Rooms, ClientFrame::Rooms {}),
-        "topic" => topic(mode, rest, out)?,
-        "msg" => direct_message(mode, rest)?,
-        "me" if rest.is_empty() => return Err(usage("me")),
-        "me" => send_text(mode, &act(rest))?,
-        "urgent" if rest.is_empty() => return Err(usage("urgent")),
-        "urgent" if mode.would_page_nobody(rest) => {
+        TelnetCommand::Rooms => mode.send_and_wait(AwaitedRequest::Rooms, ClientFrame::Rooms {}),
+        TelnetCommand::Topic => topic(mode, rest, out)?,
+        TelnetCommand::Msg => direct_message(mode, rest)?,
+        TelnetCommand::Me if rest.is_empty() => return Err(usage(command)),
+        TelnetCommand::Me => send_text(mode, &act(rest))?,
+        TelnetCommand::Urgent if rest.is_empty() => return Err(usage(command)),
+        TelnetCommand::Urgent if mode.would_page_nobody(rest) => {
             return Err("not sent: a page must mention a person or a group with @".into());
         }
-        "urgent" => {
+        TelnetCommand::Urgent => {
             send_text(mode, rest)?;
             mode.make_urgent()?;
         }
-        "ack" => mode.acknowledge(rest, out),
-        "resolve" => mode.resolve(rest, out),
-        "pages" => mode.list_pages(rest, out),
-        "group" => mode.group(rest)?,
-        "pins" if !rest.is_empty() => return Err(usage("pins")),
-        "pins" => {
+        TelnetCommand::Ack => mode.acknowledge(rest, out),
+        TelnetCommand::Resolve => mode.resolve(rest, out),
+        TelnetCommand::Pages => mode.list_pages(rest, out),
+        TelnetCommand::Group => mode.group(rest)?,
+        TelnetCommand::Pins if !rest.is_empty() => return Err(usage(command)),
+        TelnetCommand::Pins => {
             let room = room_or_current(mode, "")?;
             mode.send_and_wait(
                 AwaitedRequest::Pins,
                 ClientFrame::Pins { room, before: None },
             );
         }
-        "history" => history(mode, rest)?,
-        "search" | "find" if rest.is_empty() => return Err(usage("search")),
-        "search" | "find" => search(mode, rest),
-        _ => {
-            let verb = line_parts::excerpt(verb, 32);
-            write_notice(
-                out,
-                &format!("there is no /{verb}, and nothing was sent; /help lists the commands"),
-            );
-            write_notice(out, "to send a text that begins with a slash, type two: //");
-        }
+        TelnetCommand::History => history(mode, rest)?,
+        TelnetCommand::Search if rest.is_empty() => return Err(usage(command)),
+        TelnetCommand::Search => search(mode, rest),
     }
     Ok(())
 }
 
 fn join(mode: &mut TextMode, name: &str) -> Result<(), InputError> {
     if name.is_empty() {
-        return Err(usage("join"));
+        return Err(usage(TelnetCommand::Join));
     }
     let limit = Some(JOIN_MESSAGES);
     match room_or_current(mode, name)? {
@@ -245,7 +197,7 @@ fn join(mode: &mut TextMode, name: &str) -> Result<(), InputError> {
 /// Creates a private room, and enters it.
 fn create(mode: &mut TextMode, name: &str) -> Result<(), InputError> {
     let room @ RoomRef::Private(_) = RoomRef::parse(name)? else {
-        return Err(usage("create"));
+        return Err(usage(TelnetCommand::Create));
     };
     let request = ClientFrame::Create { room };
     mode.send_and_wait(AwaitedRequest::Join, request);
@@ -260,7 +212,12 @@ fn set_members(mode: &mut TextMode, names: &str, on: bool) -> Result<(), InputEr
     let people = words_of(names).into_iter().map(UserRef::parse);
     let people = people.collect::<Result<Vec<_>, _>>()?;
     if people.is_empty() {
-        return Err(usage("create"));
+        let command = if on {
+            TelnetCommand::Add
+        } else {
+            TelnetCommand::Expel
+        };
+        return Err(usage(command));
     }
     for user in people {
         mode.send(ClientFrame::Member {
@@ -332,7 +289,7 @@ fn topic(mode: &mut TextMode, topic: &str, out: &mut Vec<u8>) -> Result<(), Inpu
 fn direct_message(mode: &mut TextMode, rest: &str) -> Result<(), InputError> {
     let (name, text) = rest
         .split_once(char::is_whitespace)
-        .ok_or_else(|| usage("msg"))?;
+        .ok_or_else(|| usage(TelnetCommand::Msg))?;
     let name = UserName::parse(name.strip_prefix('@').unwrap_or(name)).map_err(not_sent)?;
     send(mode, RoomRef::Direct(name), text.trim_start())
 }
@@ -349,7 +306,7 @@ fn history(mode: &mut TextMode, rest: &str) -> Result<(), InputError> {
         (true, None, _) => (HistoryRange::Newest, HISTORY_MESSAGES),
         (false, _, Ok(count)) => (HistoryRange::Newest, count.clamp(1, HISTORY_MAX)),
         (false, _, Err(_)) if rest.is_empty() => (HistoryRange::Newest, HISTORY_MESSAGES),
-        (false, _, Err(_)) => return Err(usage("history")),
+        (false, _, Err(_)) => return Err(usage(TelnetCommand::History)),
     };
     let limit = Some(limit);
     mode.send_and_wait(
@@ -373,12 +330,24 @@ fn search(mode: &mut TextMode, query: &str) {
     );
 }
 
+fn show_unknown_command(verb: &str, out: &mut Vec<u8>) {
+    let verb = line_parts::excerpt(verb, 32);
+    write_notice(
+        out,
+        &format!("there is no /{verb}, and nothing was sent; /help lists the commands"),
+    );
+    write_notice(out, "to send a text that begins with a slash, type two: //");
+}
+
 fn show_help(mode: &TextMode, out: &mut Vec<u8>) {
     if mode.user.is_none() {
         super::greeting::show_greeting(mode, out);
     }
-    for (typed, does) in COMMANDS {
-        write_notice(out, &format!("{typed:<16} {does}"));
+    let listed = TelnetCommand::ROWS
+        .iter()
+        .filter(|row| row.has_line_in_help);
+    for row in listed {
+        write_notice(out, &format!("/{:<15} {}", row.usage(), row.help));
     }
     write_notice(
         out,
@@ -386,11 +355,9 @@ fn show_help(mode: &TextMode, out: &mut Vec<u8>) {
     );
 }
 
-fn usage(verb: &str) -> InputError {
-    let mut commands = COMMANDS.iter();
-    let command = commands.find(|(typed, _)| typed[1..].starts_with(verb));
-    let (typed, does) = command.expect("the caller names one of the commands");
-    InputError(format!("{typed}: {does}"))
+fn usage(command: TelnetCommand) -> InputError {
+    let row = command.row();
+    InputError(format!("/{}: {}", row.usage(), row.help))
 }
 
 /// Parses `name`, the room argument of a command. Returns the current room if `name` is empty.
@@ -401,28 +368,4 @@ fn room_or_current(mode: &TextMode, name: &str) -> Result<RoomRef, InputError> {
             .ok_or("you are in no room; /join one first")?,
         name => RoomRef::parse(name.strip_prefix('#').unwrap_or(name))?,
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use std::collections::BTreeSet;
-
-    use serde_json::Value;
-
-    use super::*;
-
-    #[test]
-    fn the_help_has_the_commands_of_the_shared_cases() {
-        let cases: Value =
-            serde_json::from_str(include_str!("../../../../tests/cases/commands.json")).unwrap();
-        let all = cases["commands"].as_array().unwrap().iter();
-        let of_telnet = all.filter(|it| it["in"].as_array().unwrap().contains(&"telnet".into()));
-        let words = COMMANDS
-            .iter()
-            .flat_map(|(typed, does)| typed.split([' ', ',']).chain(does.split(' ')));
-        assert_eq!(
-            BTreeSet::from_iter(words.filter_map(|word| word.strip_prefix('/'))),
-            BTreeSet::from_iter(of_telnet.map(|it| it["names"][0].as_str().unwrap()))
-        );
-    }
 }

@@ -1,13 +1,11 @@
-//! Tests that the terminal has the commands that `tests/cases/commands.json` promises for it, and that they do what it
-//! says with their words.
-
-use std::collections::BTreeSet;
+//! Tests that each slash command does with its words what `tests/cases/commands.json` says.
 
 use chat_protocol::fact::Rank;
+use chat_protocol::slash_commands::TerminalCommand;
 use serde::Deserialize;
 
 use super::*;
-use crate::commands::COMMANDS;
+use crate::commands::named_in;
 
 const STRAY_WORDS: [&str; 2] = ["zebra", "quartz"];
 
@@ -17,13 +15,10 @@ struct Cases {
     changes: Vec<Change>,
 }
 
-#[derive(Deserialize)]
+#[derive(Clone, Deserialize)]
 struct Case {
-    names: Vec<String>,
-    arguments: String,
-    r#in: Vec<String>,
-    typed: Option<String>,
-    stray: Option<Stray>,
+    typed: String,
+    stray: Stray,
     room: Option<String>,
     needs: Option<String>,
 }
@@ -47,11 +42,25 @@ struct Change {
 
 fn cases() -> Cases {
     let text = include_str!("../../../../tests/cases/commands.json");
-    let mut cases: Cases = serde_json::from_str(text).unwrap();
-    cases
-        .commands
-        .retain(|case| case.r#in.iter().any(|client| client == "terminal"));
-    cases
+    serde_json::from_str(text).unwrap()
+}
+
+/// A command without words needs no case in the file.
+fn case_of(command: TerminalCommand, cases: &[Case]) -> Case {
+    if let Some(case) = cases
+        .iter()
+        .find(|case| named_in(&case.typed) == Some(command))
+    {
+        return case.clone();
+    }
+    let typed = format!("/{}", command.row().name());
+    assert_eq!(command.row().words_max, 0, "{typed} needs a case");
+    Case {
+        typed,
+        stray: Stray::Refused,
+        room: None,
+        needs: None,
+    }
 }
 
 /// Returns the client that `about_typed` in the cases describes, after this line. The node has not answered it.
@@ -87,8 +96,10 @@ fn refusal(alice: &TestClient, line: &str) -> Option<String> {
 #[test]
 fn each_command_uses_its_words_or_refuses_them() {
     let mut wrong = Vec::new();
-    for case in cases().commands {
-        let typed = case.typed.expect("each command has a line to try");
+    let cases = cases().commands;
+    for &command in TerminalCommand::ALL {
+        let case = case_of(command, &cases);
+        let typed = case.typed;
         let alone = refusal(&after(&typed, case.room.as_deref()), &typed);
         if let (Some(why), None) = (&alone, &case.needs) {
             wrong.push(format!("{typed}: {why}"));
@@ -98,7 +109,7 @@ fn each_command_uses_its_words_or_refuses_them() {
         let refused = refusal(&alice, &line);
         let mut requests = alice.take_requests();
         // People are added only after the node has created the room.
-        if case.names[0] == "create" {
+        if command == TerminalCommand::Create {
             let created = json!({"type": "room", "re": requests[0]["re"], "room": "&plans", "topic": "", "private": true, "total": 0, "users": [], "messages": [], "more": false, "since": {}, "read": {}});
             alice.hear(created);
             requests = alice.take_requests();
@@ -109,9 +120,7 @@ fn each_command_uses_its_words_or_refuses_them() {
             alice.state.files.jobs,
             alice.screen()
         );
-        let stray = case
-            .stray
-            .expect("each command says what becomes of stray words");
+        let stray = case.stray;
         let is_right = match stray {
             Stray::Refused => {
                 refused.is_some() && refused != alone && requests.is_empty() && writes.is_empty()
@@ -147,19 +156,4 @@ fn a_command_that_administers_only_sends_its_change() {
         assert_eq!(request["change"], case.change, "{}", case.typed);
         assert_eq!(request["confirm"], json!(case.confirmed), "{}", case.typed);
     }
-}
-
-#[test]
-fn the_commands_have_the_names_and_arguments_that_all_clients_share() {
-    let cases = cases();
-    let promised = cases.commands.iter();
-    let promised =
-        BTreeSet::from_iter(promised.map(|case| (case.names.join(" "), case.arguments.as_str())));
-    let own = BTreeSet::from_iter(
-        COMMANDS
-            .iter()
-            .map(|command| (command.names.join(" "), command.arguments)),
-    );
-    let differing = Vec::from_iter(own.symmetric_difference(&promised));
-    assert!(differing.is_empty(), "{differing:?}");
 }

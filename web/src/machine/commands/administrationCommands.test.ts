@@ -1,8 +1,8 @@
 /** Tests of the commands that manage people and the chat, and of how commands name a person. */
 import { describe, expect, test } from "vitest";
+import { COMMANDS } from "../../protocol/generatedCommands";
 import type { PersonInfo, Rank } from "../../protocol/generated";
 import { TestClient } from "../testClient";
-import { COMMANDS } from "./commandTable";
 import { wireMessage } from "../testFrames";
 
 const PEOPLE: PersonInfo[] = [

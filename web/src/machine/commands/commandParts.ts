@@ -2,6 +2,7 @@
  * Functions that all slash commands share. They read a command's arguments, and create the notes in which the composer
  * shows the command's result.
  */
+import { COMMANDS } from "../../protocol/generatedCommands";
 import { isDirect, type ComposerNote, type Room } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 
@@ -11,6 +12,13 @@ export type RunCommand = (
   argument: string,
   nonce: string,
 ) => ComposerNote | null;
+
+/** Splits a line into the typed name and the rest. `command` is undefined if no command has that name. */
+export function parseCommand(line: string) {
+  const [, name = "", argument = ""] = /^\s*\/(\S*)\s*([^]*)$/.exec(line) ?? [];
+  const command = COMMANDS.find(({ names }) => names.includes(name.toLowerCase()));
+  return { name, command, argument };
+}
 
 /** Converts a typed room name, such as `#Ops`, to the form that the web app uses, such as `ops`. */
 export function roomNamed(typed: string): string {

@@ -1,5 +1,6 @@
 /** Types each command in several situations. The snapshots have the requests, the dialogs and the wording that follow. */
 import { expect, test } from "vitest";
+import { COMMANDS } from "../../protocol/generatedCommands";
 import type { ServerFrame } from "../../protocol/frames";
 import type { Rank, TargetInfo } from "../../protocol/generated";
 import { changeDraft } from "../messages/composer";
@@ -7,7 +8,6 @@ import { PIN } from "../model/reactionSigns";
 import { TestClient } from "../testClient";
 import { BOB, errorFrame, LENA, MY_UID, notifyFrame, OWN, PHONE, wireMessage } from "../testFrames";
 import { TestNode } from "../testNode";
-import { COMMANDS } from "./commandTable";
 import { submitComposer } from "./slashCommands";
 
 /** A line to type, and the node's answer to its last request. */

@@ -6,8 +6,8 @@ import { changeDraft, clearDraft, messageTextOf, sendTyping, submitDraft } from 
 import { composerRoom, currentRoom, type ComposerNote, type Room } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { fullNameQuestion, withMentions } from "../people/fullNames";
-import { warningNote } from "./commandParts";
-import { COMMANDS } from "./commandTable";
+import { HANDLERS } from "./commandHandlers";
+import { parseCommand, warningNote } from "./commandParts";
 import { takeReusedNameWarning } from "./reusedNames";
 import { findMessage } from "../model/mergeMessages";
 import { loadNamed } from "../session/onDemand";
@@ -126,14 +126,9 @@ function runCommand(context: UpdateContext, room: Room, line: string, nonce: str
     return warningNote(
       `Not sent: there is no command /${name}. /help lists them; // begins a text with a slash.`,
     );
-  const { wordsMax, run } = command;
+  const { names, wordsMax } = command;
+  const run = HANDLERS[names[0]];
   if ((argument.match(/\S+/g) ?? []).length <= wordsMax) return run(context, room, argument.trim(), nonce);
   const limit = ["no words", "one word"][wordsMax] ?? `${wordsMax} words at most`;
   return warningNote(`Not run: /${name} takes ${limit}. /help ${name} says what it does.`);
-}
-
-function parseCommand(line: string) {
-  const [, name = "", argument = ""] = /^\s*\/(\S*)\s*([^]*)$/.exec(line) ?? [];
-  const command = COMMANDS.find(({ names }) => names.includes(name.toLowerCase()));
-  return { name, command, argument };
 }

@@ -10,18 +10,40 @@ import { findMessage } from "../model/mergeMessages";
 import { currentRoom, type Message, type Room, type State, type TargetKind } from "../model/state";
 import { isFolded } from "../threads/folding";
 import { pinnedBy } from "../threads/pins";
+import { parseCommand } from "./commandParts";
 
-const COMMANDS_BY_KIND: [TargetKind, RegExp][] = [
-  ["any", /^\/((react|forward|pin|save|remind|link|unread|follow|unfollow|thread)(\s|$)|open$)/],
-  ["ofOthers", /^\/(reply|r)(\s|$)/],
-  ["own", /^\/((edit|e)(\s|$)|(delete|also)$)/],
-  ["pinned", /^\/unpin(\s|$)/],
-];
+const TARGET_KINDS: TargetKind[] = ["any", "ofOthers", "own", "pinned"];
 
 export function targetKindOf(line: string): TargetKind | undefined {
-  // A reminder with a text is about no message.
-  if (splitReminder(/^\s*\/remind\s+([^]*)/i.exec(line)?.[1] ?? "", 0)?.text) return undefined;
-  return COMMANDS_BY_KIND.find(([, commands]) => commands.test(line.trim().toLowerCase()))?.[0];
+  const { command, argument } = parseCommand(line);
+  switch (command?.names[0]) {
+    case "react":
+    case "forward":
+    case "pin":
+    case "save":
+    case "link":
+    case "unread":
+    case "follow":
+    case "unfollow":
+    case "thread":
+      return "any";
+    case "remind":
+      // A reminder with a text is about no message.
+      return splitReminder(argument, 0)?.text ? undefined : "any";
+    case "open":
+      return argument === "" ? "any" : undefined;
+    case "reply":
+      return "ofOthers";
+    case "edit":
+      return "own";
+    case "delete":
+    case "also":
+      return argument === "" ? "own" : undefined;
+    case "unpin":
+      return "pinned";
+    default:
+      return undefined;
+  }
 }
 
 /** The web app calls this after each action. */
@@ -35,7 +57,7 @@ export function holdTargets(state: State): void {
         (item): item is Message => item.kind === "message" && fits(state, room, item, kind),
       )?.id;
     room.draft.targets = {
-      ...Object.fromEntries(COMMANDS_BY_KIND.map(([kind]) => [kind, newest(kind)])),
+      ...Object.fromEntries(TARGET_KINDS.map((kind) => [kind, newest(kind)])),
       pages: waitingUrgent(state).map(({ id }) => id),
     };
   }

@@ -7,9 +7,9 @@ import {
   type Room,
   type State,
 } from "../../machine/model/state";
+import { COMMANDS } from "../../protocol/generatedCommands";
 import { bestMatches, foldText } from "../../text/fuzzy";
 import type { Trigger } from "../../text/trigger";
-import { COMMANDS } from "../../machine/commands/commandTable";
 import { isInRoom, roomPeople } from "../../machine/people/roomMembers";
 
 export interface CompletionOption {
@@ -87,7 +87,7 @@ export function isCompletedByEnter({ kind, query }: Trigger, options: Completion
 /** Returns nothing for the complete name of a command, so that Enter runs it. */
 function completeCommands(query: string, help: HelpTable): CompletionOption[] {
   if (COMMANDS.some(({ names }) => names.includes(query) && query.length > 1)) return [];
-  const listed = COMMANDS.map(({ names: [name = ""] }) => name).filter((name) => name.startsWith(query));
+  const listed = COMMANDS.map(({ names: [name] }) => name).filter((name) => name.startsWith(query));
   return listed.map((name) => {
     const [, hint = "", description = ""] = help.find(([other]) => other === name) ?? [];
     return { text: `/${name}`, name, hint, description, uid: null, symbol: "/" };

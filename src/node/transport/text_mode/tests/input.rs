@@ -1,5 +1,7 @@
 //! Tests of typed lines.
 
+use chat_protocol::slash_commands::TelnetCommand;
+
 use super::*;
 
 #[test]
@@ -158,14 +160,26 @@ fn a_user_who_types_a_command_before_a_name_gets_two_lines_of_help() {
 }
 
 #[test]
+fn the_help_names_every_command() {
+    let mut person = TestTerminal::in_lobby();
+    person.type_line("/help");
+    let help = person.screen().join(" ");
+    let words = Vec::from_iter(help.split(' '));
+    for row in TelnetCommand::ROWS {
+        let name = format!("/{}", row.name());
+        assert!(words.contains(&name.as_str()), "{name}");
+    }
+}
+
+#[test]
 fn an_unknown_command_is_answered_and_not_sent() {
     let mut person = TestTerminal::in_lobby();
-    person.type_line("/kick bob\u{1b}[2J");
+    person.type_line("/kiss bob\u{1b}[2J");
     assert_eq!(person.requests(), []);
     assert_eq!(
         person.screen(),
         [
-            "-- there is no /kick, and nothing was sent; /help lists the commands",
+            "-- there is no /kiss, and nothing was sent; /help lists the commands",
             "-- to send a text that begins with a slash, type two: //",
         ]
     );

@@ -1,20 +1,16 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { COMMANDS } from "./commandTable";
+import { COMMANDS, type Command } from "../../protocol/generatedCommands";
 import { changeDraft } from "../messages/composer";
+import { parseCommand } from "./commandParts";
 import { submitComposer } from "./slashCommands";
-import { COMMAND_HELP, findCommands } from "./commandHelp";
+import { findCommands } from "./commandHelp";
 import { MY_UID, only, wireMessage } from "../testFrames";
 import { TestClient } from "../testClient";
 
 interface Case {
-  names: string[];
-  arguments: string;
-  web_arguments?: string;
-  in: string[];
-  lacking?: Record<string, string>;
-  typed?: string;
-  stray?: string;
+  typed: string;
+  stray: string;
   web_stray?: string;
   room?: string;
   needs?: string;
@@ -52,11 +48,19 @@ function outcomeOf(line: string, room = "ops") {
   return { refusal, sent, outbox: client.outbox(), overlay: client.state.overlay };
 }
 
-test.each(cases.commands.filter((command) => command.in.includes("web")))(
+/** A command without words needs no case in the file. */
+function caseOf(command: Command): Case {
+  const listed = cases.commands.find(({ typed }) => parseCommand(typed).command === command);
+  if (listed) return listed;
+  const typed = `/${command.names[0]}`;
+  if (command.wordsMax > 0) throw new Error(`${typed} needs a case`);
+  return { typed, stray: "refused" };
+}
+
+test.each(COMMANDS.map(caseOf))(
   "$typed uses further words or refuses them",
   ({ typed, room, needs, stray, web_stray }) => {
-    expect([typed, stray]).not.toContain(undefined);
-    const alone = outcomeOf(`${typed}`, room).refusal;
+    const alone = outcomeOf(typed, room).refusal;
     if (needs === undefined) expect(alone).toBeNull();
     const { refusal, ...results } = outcomeOf(`${typed} zebra quartz`, room);
     const kind = web_stray ?? stray;
@@ -82,19 +86,6 @@ test.each(cases.changes.filter(({ only }) => only === undefined))(
   },
 );
 
-test("the web app has the commands that the cases say, with their names and arguments", () => {
-  const byName = (a: { names: string[] }, b: { names: string[] }) =>
-    a.names.join().localeCompare(b.names.join());
-  const expected = cases.commands.filter((command) => command.in.includes("web")).sort(byName);
-  const actual = [...COMMANDS].sort(byName);
-  expect(actual.map(({ names }) => names)).toEqual(expected.map(({ names }) => names));
-  expect(COMMAND_HELP.map(([name]) => name)).toEqual(COMMANDS.map(({ names }) => names[0]));
-  for (const [name, args] of COMMAND_HELP) {
-    const found = expected.find(({ names }) => names[0] === name);
-    expect(args, name).toBe(found?.web_arguments ?? found?.arguments);
-  }
-});
-
 test.each([
   ["channel", "join"],
   ["keyword", "notify"],
@@ -108,13 +99,6 @@ test.each([
   const found = findCommands(word).flatMap(({ commands }) => commands.map(([name]) => name));
   expect(found).toContain(name);
   expect(found.length).toBeLessThan(10);
-});
-
-test("a command that the web app or the terminal lacks has a reason", () => {
-  for (const command of cases.commands) {
-    const lacking = ["terminal", "web"].filter((client) => !command.in.includes(client));
-    expect(Object.keys(command.lacking ?? {}).sort(), command.names[0]).toEqual(lacking);
-  }
 });
 
 describe("in a room with a message of the user and two of bob", () => {
