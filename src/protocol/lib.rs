@@ -35,7 +35,7 @@ pub use frames::{client, decode, error, line, server};
 pub use operating::{checkup, control, extra_figures, public_url, stats};
 pub use people::{account_text, accounts, audit, erasure, notify, password, ticket_code};
 pub use texts::{
-    cutting, dates, message_link, outgoing_text, printed, text, times, typed_line, zones,
+    cutting, dates, invisible, message_link, outgoing_text, printed, text, times, typed_line, zones,
 };
 
 pub use client::{Claim, HistoryRange, Re, Request};

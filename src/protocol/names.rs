@@ -20,8 +20,8 @@ use unicode_normalization::char::is_combining_mark;
 
 use super::error::{ErrorCode, Refusal};
 use super::ids::Uid;
+use super::invisible::is_visible;
 use super::limits::{NAME_CHARS_MAX, ROOM_CHARS_MAX};
-use super::text::is_visible;
 use letters::{JOINER, NON_JOINER};
 pub use letters::{is_letter, is_name_char};
 

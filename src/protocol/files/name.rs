@@ -7,7 +7,7 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_perc
 use unicode_normalization::UnicodeNormalization;
 use unicode_segmentation::UnicodeSegmentation;
 
-use crate::text::{is_direction_mark, is_visible};
+use crate::invisible::{is_direction_mark, is_visible};
 use crate::{ErrorCode, Refusal};
 
 /// Maximum bytes of a name, as in file systems.

@@ -3,8 +3,8 @@
 
 use super::letters::{self, is_name_char};
 use super::{UserName, name_error};
+use crate::invisible::is_visible;
 use crate::limits::NAME_CHARS_MAX;
-use crate::text::is_visible;
 
 impl UserName {
     /// Returns the name that comes closest to a full name, an e-mail address or the like.

@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use serde::{Deserialize, Serialize};
 
 use crate::error::{ErrorCode, Refusal};
+use crate::invisible::{is_direction_mark, is_unused_tag, is_visible};
 use crate::limits::{DEVICE_CHARS_MAX, EMOJI_BYTES_MAX, TEXT_CHARS_MAX, TOPIC_CHARS_MAX};
 
 /// A message's text: 1 to 4,000 Unicode scalar values, at least one of them visible.
@@ -177,10 +178,7 @@ pub fn clean(text: &str, lines: bool) -> String {
             '\r' if chars.peek() == Some(&'\n') => {}
             '\t' => shown.push(' '),
             c if ends_line(c) => shown.push(if lines { '\n' } else { ' ' }),
-            c if c.is_control() || is_direction_mark(c) => {}
-            // Drop invisible Unicode tag characters, but only those below U+E0020, because flag emoji use the higher
-            // ones.
-            '\u{e0000}'..='\u{e001f}' => {}
+            c if c.is_control() || is_direction_mark(c) || is_unused_tag(c) => {}
             c => shown.push(c),
         }
     }
@@ -201,19 +199,6 @@ fn ends_line(c: char) -> bool {
 pub fn clean_to_edit(text: &str) -> String {
     let pieces: Vec<String> = text.split('\t').map(|piece| clean(piece, true)).collect();
     pieces.join("\t")
-}
-
-/// Returns whether the character is an invisible one that changes the direction of the text around it.
-pub(crate) fn is_direction_mark(c: char) -> bool {
-    matches!(c, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
-}
-
-/// Returns whether the character is visible: neither white space nor zero-width.
-pub(crate) fn is_visible(c: char) -> bool {
-    !(c.is_whitespace()
-        || c.is_control()
-        || is_direction_mark(c)
-        || matches!(c, '\u{ad}' | '\u{200b}'..='\u{200d}' | '\u{2060}'..='\u{2064}' | '\u{feff}'))
 }
 
 #[cfg(test)]

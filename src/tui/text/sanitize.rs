@@ -8,6 +8,7 @@
 use std::cell::Cell;
 use std::fmt;
 
+use chat_protocol::invisible::{is_flag_tag, is_rare_format, is_zero_width};
 use chat_protocol::text::clean;
 use ratatui::buffer::CellWidth;
 use unicode_normalization::UnicodeNormalization;
@@ -106,7 +107,8 @@ fn is_joined_emoji(grapheme: &str) -> bool {
     let keycap = first.is_ascii_digit() || matches!(first, '#' | '*');
     let begins = flag || first.width() == Some(2) || second == '\u{fe0f}';
     let of_emoji = |c: char| match c {
-        '\u{200d}' | '\u{fe0f}' | '\u{1f3fb}'..='\u{1f3ff}' | '\u{e0020}'..='\u{e007f}' => true,
+        '\u{200d}' | '\u{fe0f}' | '\u{1f3fb}'..='\u{1f3ff}' => true,
+        c if is_flag_tag(c) => true,
         '\u{2190}'..='\u{2bff}' => true,
         '\u{20e3}' => keycap,
         c if flag_letter(c).is_some() => flag,
@@ -254,9 +256,7 @@ fn push_grapheme(shown: &mut String, grapheme: &str) {
             // Keep a skin tone only if it stands alone: after an emoji, it takes two cells on some terminals and none
             // on others.
             '\u{1f3fb}'..='\u{1f3ff}' => first,
-            // Drop tag letters, which form the flags of regions, and invisible characters.
-            '\u{e0000}'..='\u{e007f}' | '\u{ad}' | '\u{200b}' | '\u{2060}'..='\u{206f}' => false,
-            '\u{feff}' | '\u{fff9}'..='\u{fffb}' | '\u{180e}' | '\u{34f}' => false,
+            c if is_flag_tag(c) || is_zero_width(c) || is_rare_format(c) => false,
             _ if cells > 0 => true,
             // Drop a combining mark without a base character, because the terminal would draw it on the previous cell.
             _ if first => false,
