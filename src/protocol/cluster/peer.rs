@@ -20,6 +20,7 @@ use crate::names::{RoomKey, UserName};
 use crate::presence::{PresenceChanges, PresencePlace, PresenceSnapshot};
 use crate::soft::SoftPage;
 use crate::stats::NodeFigures;
+use crate::text::json_escaped_bytes;
 use crate::time::Ts;
 
 /// The protocol version that a node sends in `Hello`. Increase it only for an incompatible change, not for new frames
@@ -280,15 +281,6 @@ pub fn event_bytes_max(event: &Event) -> usize {
             Body::Topic { topic } => json_escaped_bytes(topic),
             Body::Delete { .. } | Body::React { .. } => 0,
         }
-}
-
-fn json_escaped_bytes(text: &str) -> usize {
-    let escaped = |b: u8| match b {
-        0..0x20 => 6,
-        b'"' | b'\\' => 2,
-        _ => 1,
-    };
-    text.bytes().map(escaped).sum()
 }
 
 /// Splits the bytes from a socket into frames.

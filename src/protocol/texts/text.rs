@@ -201,6 +201,17 @@ pub fn clean_to_edit(text: &str) -> String {
     pieces.join("\t")
 }
 
+/// Returns the size of the text in JSON, which writes control characters as six bytes, and quotes and
+/// backslashes as two.
+pub fn json_escaped_bytes(text: &str) -> usize {
+    let escaped = |b: u8| match b {
+        0..0x20 => 6,
+        b'"' | b'\\' => 2,
+        _ => 1,
+    };
+    text.bytes().map(escaped).sum()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
