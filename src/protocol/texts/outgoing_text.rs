@@ -1,5 +1,6 @@
 //! Prepares texts for messages, which clients render as Markdown. Program output keeps its layout. A text that is too
 //! long for one message is split into several messages, each of which is valid Markdown by itself.
+//! `tests/cases/long-texts.json` has the cases of splitting, which the web app follows too.
 
 use crate::limits::TEXT_CHARS_MAX;
 use crate::printed::printed;
@@ -288,19 +289,13 @@ fn pieces(mut line: &str, chars_max: usize) -> Vec<&str> {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::Value;
+
     use super::*;
 
     fn split(text: &str) -> Vec<String> {
         let texts = messages(text).into_iter();
         texts.map(|text| text.as_str().to_owned()).collect()
-    }
-
-    #[test]
-    fn an_empty_code_block_near_the_limit_goes_whole_into_the_next_message() {
-        let text = format!("{}\n```\n```\nthe end", "x".repeat(TEXT_CHARS_MAX - 5));
-        let parts = split(&text);
-        assert_eq!(parts.len(), 2, "{parts:?}");
-        assert!(parts[1].ends_with("the end"));
     }
 
     #[test]
@@ -367,79 +362,24 @@ mod tests {
     }
 
     #[test]
-    fn a_text_with_several_lines_is_one_message() {
-        assert_eq!(split("one\n  two\n\nthree\n"), ["one\n  two\n\nthree"]);
-        assert_eq!(split(" \n\n"), [""; 0]);
-    }
-
-    #[test]
-    fn a_text_of_4000_characters_is_one_message_and_one_more_makes_two() {
-        assert_eq!(split(&"é".repeat(4000)).len(), 1);
-        assert_eq!(split(&"é".repeat(4001)), ["é".repeat(4000), "é".to_owned()]);
-        let lines = format!("{}\n{}", "x".repeat(1999), "y".repeat(2000));
-        assert_eq!(split(&lines), std::slice::from_ref(&lines));
-    }
-
-    #[test]
-    fn a_long_text_is_cut_at_line_ends_and_nothing_of_it_is_lost() {
-        let lines: Vec<String> = (0..900)
-            .map(|n| format!("line {n} of a long text"))
-            .collect();
-        let text = lines.join("\n");
-        let parts = split(&text);
-        assert!(parts.len() > 1 && parts.iter().all(|part| part.chars().count() <= 4000));
-        assert_eq!(parts.join("\n"), text);
-    }
-
-    #[test]
-    fn each_part_of_a_split_code_block_keeps_its_fence_and_language() {
-        let code: Vec<String> = (0..300).map(|n| format!("*{n}* a line of a log")).collect();
-        for (before, fence, language) in [
-            ("", "```", "rust"),
-            ("> ", "````", ""),
-            ("  ", "```", "c++"),
-        ] {
-            let code: Vec<String> = code.iter().map(|line| format!("{before}{line}")).collect();
-            let opening = format!("{before}{fence}{language}");
-            let closing = format!("{before}{fence}");
-            let text = format!(
-                "see:\n{opening}\n{}\n{closing}\nthat is all",
-                code.join("\n")
-            );
-            let parts = split(&text);
-            assert!(parts.len() > 1);
-            let mut found = Vec::new();
-            for (nth, part) in parts.iter().enumerate() {
-                assert!(part.chars().count() <= 4000);
-                let part = if nth == 0 {
-                    part.strip_prefix("see:\n").unwrap()
-                } else {
-                    part
-                };
-                let part = part.strip_suffix("\nthat is all").unwrap_or(part);
-                let part = part.strip_prefix(&format!("{opening}\n")).unwrap();
-                found.extend(
-                    part.strip_suffix(&format!("\n{closing}"))
-                        .unwrap()
-                        .lines()
-                        .map(str::to_owned),
-                );
-            }
-            assert_eq!(found, code);
+    fn long_texts_are_split_as_the_shared_cases_say() {
+        let file = include_str!("../../../tests/cases/long-texts.json");
+        let file: Value = serde_json::from_str(file).unwrap();
+        for case in file["cases"].as_array().unwrap() {
+            let expected = Vec::from_iter(case["messages"].as_array().unwrap().iter().map(joined));
+            assert_eq!(split(&joined(&case["text"])), expected, "{}", case["rule"]);
         }
     }
 
-    #[test]
-    fn a_long_line_of_code_is_split_and_an_unclosed_fence_ignored() {
-        let parts = split(&format!("```\n{}```", "x".repeat(9000)));
-        assert_eq!(parts.len(), 3);
-        assert!(
-            parts
-                .iter()
-                .all(|part| part.starts_with("```\nx") && part.ends_with("x\n```"))
-        );
-        let text = format!("```\n{}", "open\n".repeat(1000));
-        assert_eq!(split(&text).join("\n"), text.trim_end());
+    fn joined(pieces: &Value) -> String {
+        let repeated = |piece: &Value| match piece.as_str() {
+            Some(text) => text.to_owned(),
+            None => piece[0]
+                .as_str()
+                .unwrap()
+                .repeat(piece[1].as_u64().unwrap() as usize),
+        };
+        pieces.as_array().unwrap().iter().map(repeated).collect()
     }
 
     proptest::proptest! {
