@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"030f9e6da9be160a","script":"assets/index-BWnUNnox.js","assets":["assets/ClosedLinks-ARVkuPsn.js","assets/CodeForm-DC65Tdge.js","assets/Dialogs-BQtrL_BW.js","assets/EmojiPicker-8BA7Isy5.js","assets/ListPanels-DbJnKTPh.js","assets/NewPersonForm-DvyB75Jo.js","assets/SearchPanel-C5AvPqoF.js","assets/SetupSteps-CT1uM-2q.js","assets/ShortcutsHelp-DPrgCgC1.js","assets/Switcher-DJYXaEHr.js","assets/TrialGuide-DO50m7e3.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-CK9VtHAR.js","assets/emoji-7bUzOU7C.js","assets/emojiNames-z3O-URvv.js","assets/index-BWnUNnox.js","assets/index-Btl9UnWe.css","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"d237175aa870c36b","script":"assets/index-CTswjZfL.js","assets":["assets/ClosedLinks-CLfQhOKN.js","assets/CodeForm-DopM_26E.js","assets/Dialogs-IEZbCYcY.js","assets/EmojiPicker-C_L9rPmu.js","assets/ListPanels-CEsTqEE8.js","assets/NewPersonForm-DAHdE0s6.js","assets/SearchPanel-CYxKXNFy.js","assets/SetupSteps-Dz4xt6bt.js","assets/ShortcutsHelp-BZAD8YWd.js","assets/Switcher-DjE9YWFz.js","assets/TrialGuide-Bzch12bD.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BQn2aRW3.js","assets/emoji-BrLwP2k7.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-CTswjZfL.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.
