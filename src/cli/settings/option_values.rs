@@ -5,6 +5,7 @@ use std::any::TypeId;
 use std::ffi::{OsStr, OsString};
 use std::path::PathBuf;
 
+use chat_protocol::invisible::is_visible;
 use clap::{Arg, ArgAction};
 
 use super::{address, path_expansion};
@@ -74,10 +75,7 @@ pub(super) fn expand_path(written: &OsStr) -> Result<(OsString, Option<String>),
 pub(super) fn escape_invisible(value: &OsStr) -> String {
     let mut shown = String::new();
     for c in value.to_string_lossy().chars() {
-        let is_invisible = c.is_control()
-            || (c.is_whitespace() && c != ' ')
-            || matches!(c, '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}');
-        if is_invisible {
+        if c != ' ' && !is_visible(c) {
             shown.extend(c.escape_default());
         } else {
             shown.push(c);
