@@ -1,110 +1,120 @@
-//! The order of the modules within the large parts, which keeps their imports free of cycles.
+//! The order of the layers in the node and the terminal client, and of the node's features.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
 use super::imports::{module_of, used_paths};
 use super::{code_without_comments, source_files};
 
-/// Folders, each with its modules from the bottom to the top. A module may use only those before it.
-const LAYERS: &[(&str, &str)] = &[
-    (
-        "node",
-        "support config practice store files clock accounts job_order notify online apps monitoring health rooms room_access shared stats replicator session dispatch jobs features control transport cluster start",
-    ),
-    (
-        "node::accounts",
-        "admin facts tokens daily_limits account_store failed_sign_ins sign_in_pauses first_passwords passwords",
-    ),
-    ("node::online", "presence names people receipts"),
-    ("node::monitoring", "busy_rooms linked_bridges metrics"),
-    (
-        "node::jobs",
-        "supervision apps erasing files retention import forwarding notifying mention_notices publish housekeeping unused_rooms room_changes restore_record access external_members standing health",
-    ),
-    (
-        "node::transport",
-        "client_socket output control_socket text_mode replay bridge files connection accept",
-    ),
-    (
-        "tui",
-        "text layout input model tty rows conversation reading rooms threads writing files people notifications unread urgent personal dialogs offline admin commands view monitor controls update runtime",
-    ),
-    ("tui::input", "key keys keymap composer input_history"),
-    (
-        "tui::model",
-        "focus ignored timeline offline_copy draft unread directory device_settings room_details room quiet former_user event picker message_list files outcome held_back selection factor_prompt password_prompt reaction_picker search switcher monitor panel state unsent",
-    ),
-    (
-        "tui::rows",
-        "table_layout text_renderer list_rows quote_rows reaction_rows footer_rows file_rows timeline_view viewport scrolling screen",
-    ),
-    (
-        "tui::reading",
-        "visibility pagination replies reader folding selection first_unread unread on_screen read_marker refresh attention navigation jump",
-    ),
-    (
-        "tui::rooms",
-        "room_members membership places departure unknown_room room_states private_rooms unknown_user links quotes list",
-    ),
-    ("tui::writing", "drafts editor outbox changes sending pins"),
-    (
-        "tui::people",
-        "notify directory full_names members on_demand groups team",
-    ),
-    (
-        "tui::dialogs",
-        "former_user answers key_question factor_prompt password_prompt reaction_picker search switcher message_list thread_list card",
-    ),
-    (
-        "tui::commands",
-        "support target administration room_states account_security people private_rooms retention rooms settings reading messages profile notifications attention later trial",
-    ),
-    (
-        "tui::view",
-        "drawing picker files opening selected_message composer rooms messages people status attention card heading command_list message_list help key_question link lost_room name_prompt factor_prompt reactions search switcher monitor",
-    ),
-    (
-        "tui::controls",
-        "back help completion submit message_actions switcher_list actions selection switcher panel typing removing",
-    ),
-    (
-        "tui::update",
-        "files responses retention follow_ups attention_sync incoming user_activity room_answers node_frames client_events mouse",
-    ),
+/// Each list goes from the bottom to the top. A module may use only those before it.
+const NODE: &str = "support config practice store clock accounts job_order online monitoring health rooms room_access \
+    shared replicator session handler features dispatch jobs transport cluster start";
+
+const FEATURES: &str = "mentions rooms threads unread room_list search people apps messages team trial sign_in \
+    notifications paging groups files retention offline_copy import export audit status";
+
+const TUI: &str = "text layout input model tty rows conversation reading rooms threads writing files people \
+    notifications unread urgent personal dialogs offline admin commands view monitor controls update runtime";
+
+/// The files in `src/node/features/` that use a later feature, with that feature and the reason.
+#[rustfmt::skip]
+const UPWARD_USES: &[(&str, &str, &str)] = &[
+    ("rooms/notices.rs", "notifications", "settings name rooms, so a rename sends them again"),
+    ("rooms/private_rooms.rs", "people", "an external member's rooms belong to their account"),
+    ("unread/messages.rs", "notifications", "muted rooms are left out"),
+    ("people/erasing.rs", "sign_in", "erasing ends all ways in"),
+    ("people/erasing.rs", "paging", "a page keeps its acknowledgement"),
+    ("people/external_members/requests.rs", "sign_in", "an invitation is a ticket, and access ends with all ways in"),
+    ("people/moderation.rs", "sign_in", "a ban ends all ways in, and a new owner may need a password"),
+    ("people/moderation.rs", "paging", "a ban warns of rotations that it leaves empty"),
+    ("people/notices.rs", "notifications", "a person's entry shows until when they are not disturbed"),
+    ("people/notices.rs", "groups", "a ban or a new name changes groups"),
+    ("team/info.rs", "trial", "the team's description names the trial"),
+    ("trial/steps.rs", "paging", "one step pages the visitor"),
+    ("sign_in/sign_on/mod.rs", "import", "a sign-on claims the imported person"),
+    ("sign_in/tickets.rs", "import", "a claimed person begins in one of their channels"),
+    ("notifications/job/noting.rs", "paging", "the reply to an unanswered page notifies only its author"),
+    ("notifications/sending.rs", "paging", "a paged person hears that a device has ended"),
+    ("notifications/user_settings.rs", "paging", "a device shows when its button was last pressed"),
 ];
 
 #[test]
-fn modules_use_only_modules_in_lower_layers() {
+fn modules_use_only_lower_layers() {
     let mut upward = Vec::new();
-    for file in source_files() {
+    for (file, code) in product_code() {
         let module = module_of(&file);
-        let is_test = |name: &String| name.ends_with("tests") || name == "test_support";
-        if module.iter().any(is_test) {
-            continue;
-        }
-        let code = code_without_comments(&file);
-        let code = code.split("#[cfg(test)]\nmod tests {").next().unwrap();
-        for used in used_paths(&module, code) {
-            if may_use_feature(&module, &used) {
-                continue;
-            }
-            for (folder, layers) in LAYERS {
+        for used in used_paths(&module, &code) {
+            let is_upward = |(folder, layers)| {
                 let heights = [&module, &used].map(|path| height(path, folder, layers));
-                if matches!(heights, [Some(own), Some(other)] if other > own) {
-                    upward.push(format!("{} uses {}", file.display(), used.join("::")));
-                }
+                matches!(heights, [Some(own), Some(other)] if other > own)
+            };
+            if [("node", NODE), ("tui", TUI)].into_iter().any(is_upward)
+                && !may_use_feature(&module, &used)
+            {
+                upward.push(format!("{} uses {}", file.display(), used.join("::")));
             }
         }
     }
     assert!(upward.is_empty(), "imports from above: {upward:#?}");
 }
 
-/// `Shared` hands out the node's features, so the layers from there on may use their interfaces.
+#[test]
+fn features_use_only_earlier_features() {
+    let mut upward = BTreeSet::new();
+    for (file, code) in product_code() {
+        let module = module_of(&file);
+        let Some(own) = height(&module, "node::features", FEATURES) else {
+            continue;
+        };
+        // One form of the administration shows what several features know.
+        if module.iter().any(|name| name == "admin") {
+            continue;
+        }
+        for later in FEATURES.split_whitespace().skip(own + 1) {
+            if uses_feature(&module, &code, later) {
+                upward.insert((file.clone(), later));
+            }
+        }
+    }
+    let folder = Path::new("src/node/features");
+    let allowed = UPWARD_USES
+        .iter()
+        .map(|(file, feature, _)| (folder.join(file), *feature));
+    assert_eq!(
+        upward,
+        allowed.collect(),
+        "change the code, or else UPWARD_USES"
+    );
+}
+
+/// Returns each source file with its code, without comments and tests.
+fn product_code() -> impl Iterator<Item = (PathBuf, String)> {
+    let is_test = |name: &String| name.ends_with("tests") || name == "test_support";
+    let files = source_files()
+        .into_iter()
+        .filter(move |file| !module_of(file).iter().any(is_test));
+    files.map(|file| {
+        let code = code_without_comments(&file);
+        let code = code.split("#[cfg(test)]\nmod tests {").next().unwrap();
+        (file, code.to_owned())
+    })
+}
+
+/// A call such as `shared.paging()` needs no import, so it counts too.
+fn uses_feature(module: &[String], code: &str, feature: &str) -> bool {
+    let interface = ["node", "features", feature].map(String::from);
+    let without_spaces: String = code.split_whitespace().collect();
+    used_paths(module, code)
+        .iter()
+        .any(|used| used.starts_with(&interface))
+        || without_spaces.contains(&format!("shared.{feature}()"))
+}
+
+/// `Shared` keeps the features' state and tells them of changes, so the layers from there on may use their interfaces.
 fn may_use_feature(module: &[String], used: &[String]) -> bool {
-    let (node, layers) = LAYERS[0];
-    let shared = layers
-        .split_whitespace()
-        .position(|layer| layer == "shared");
-    used.starts_with(&[node, "features"].map(String::from))
-        && height(module, node, layers) >= shared
+    let shared = NODE.split_whitespace().position(|layer| layer == "shared");
+    used.starts_with(&["node", "features"].map(String::from))
+        && height(module, "node", NODE) >= shared
 }
 
 /// Returns the layer of the module of `folder` in which `path` lies, if it lies in one.
@@ -116,7 +126,7 @@ fn height(path: &[String], folder: &str, layers: &str) -> Option<usize> {
         let at = layers.split_whitespace().position(|layer| layer == name);
         at.unwrap_or_else(|| {
             panic!(
-                "{} has no layer: name the module's own path, or add it to LAYERS",
+                "{} has no layer: name the module's own path, or add it to a list in this file",
                 path.join("::")
             )
         })

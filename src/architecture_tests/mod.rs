@@ -34,7 +34,7 @@ const HIDDEN_FROM_ENGINES: &[&str] = &[
     "crate::people",
     "crate::presence",
     "crate::shared",
-    "crate::stats",
+    "crate::features",
 ];
 
 /// The only file in `src/node` that may use the `cluster` module without being part of it. The file contains

@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-use chat_node::files::{PreparedFile, prepare_import};
+use chat_node::features::files::{PreparedFile, prepare_import};
 use chat_protocol::control::request;
 use chat_protocol::files::{FileId, FileKey, FileLink, FileMessage, FileName, MESSAGE_FILES_MAX};
 use chat_protocol::limits::TEXT_CHARS_MAX;

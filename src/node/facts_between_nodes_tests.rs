@@ -11,11 +11,11 @@ use chat_protocol::peer::Incarnation;
 use chat_protocol::version::{FLOOR, Requirement, Version};
 use chat_protocol::{Origin, Ts, Uid, VersionVector};
 
-use super::Node;
-use super::accounts::account_store::{DAMAGED_FACTS, FactLog};
-use super::config::{Config, PeerPort};
-use super::replicator::node_handle::NodeHandle;
-use super::store::StoreError;
+use crate::Node;
+use crate::accounts::account_store::{DAMAGED_FACTS, FactLog};
+use crate::config::{Config, PeerPort};
+use crate::replicator::node_handle::NodeHandle;
+use crate::store::StoreError;
 
 /// The test fails if a decision about a person takes longer than this to reach another node.
 const DEADLINE: Duration = Duration::from_secs(10);
@@ -165,26 +165,6 @@ async fn a_node_lets_nobody_in_before_it_has_the_facts_of_the_others() {
         restarted.stop().await;
     }
     one.stop().await;
-}
-
-#[tokio::test]
-async fn a_password_for_an_unknown_name_takes_as_long_as_a_wrong_one() {
-    let passwords = super::accounts::passwords::Passwords::default();
-    let from = std::net::IpAddr::from([192, 0, 2, 1]);
-    let password = |text: &str| chat_protocol::password::Password::parse(text).unwrap();
-    let hash = passwords.hash(password("tea at four"), from).await.unwrap();
-    let mut times = Vec::new();
-    for hashes in [vec![hash], Vec::new()] {
-        let begun = Instant::now();
-        for _ in 0..5 {
-            let found = passwords
-                .find(password("tea at five"), hashes.clone(), from)
-                .await;
-            assert_eq!(found, Ok(None));
-        }
-        times.push(begun.elapsed());
-    }
-    assert!(times[1] > times[0] / 3, "{times:?}");
 }
 
 #[tokio::test]

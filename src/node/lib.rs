@@ -13,25 +13,23 @@
 //! Invariant: clients see a message only after it is committed, whether it came from a client or
 //! from another node, and they see all messages in the order of the commits.
 //!
-//! Reading order: [`shared`] (what all parts share), `transport`, [`session`], `dispatch`, [`store`],
-//! [`rooms`], `accounts`, `online`, `jobs`, [`replicator`] (the interface to other nodes), [`cluster`].
+//! The node is a core and its [`features`]. Reading order: [`shared`] (what all parts share), `transport`, [`session`],
+//! `dispatch` and `handler` (the way of a request), `features/messages`, [`store`], [`rooms`], `accounts`, `online`, `jobs`,
+//! [`replicator`] (the interface to other nodes), [`cluster`].
 
 pub mod accounts;
-mod apps;
 pub mod clock;
 pub mod cluster;
 pub mod config;
-mod control;
-pub mod dispatch;
+mod dispatch;
 #[cfg(test)]
 mod facts_between_nodes_tests;
-mod features;
-pub mod files;
+pub mod features;
+mod handler;
 pub mod health;
 mod job_order;
-pub(crate) mod jobs;
+mod jobs;
 pub(crate) mod monitoring;
-pub mod notify;
 pub mod online;
 pub mod practice;
 pub mod replicator;
@@ -40,7 +38,6 @@ pub mod rooms;
 pub mod session;
 pub mod shared;
 mod start;
-pub mod stats;
 pub mod store;
 pub(crate) mod support;
 pub(crate) mod transport;
@@ -60,13 +57,13 @@ use self::cluster::both_engines::BothEngines;
 use self::cluster::mesh::{Mesh, MeshEngine};
 use self::cluster::nats::{NatsEngine, NatsServer};
 pub use self::config::Config;
+pub use self::features::trial::TrialControl;
 pub use self::monitoring::{busy_rooms, metrics};
 pub use self::online::{names, people, presence};
 use self::replicator::engine::Engine;
 use self::shared::catching_up::ALL_NODES;
 pub use self::shared::catching_up::EarlierChat;
 use self::shared::replicator_trait::Alone;
-pub use self::shared::trial::TrialControl;
 pub use self::shared::{Shared, Tuning};
 pub use self::start::StartError;
 pub use self::transport::control_socket::FILE_NAME as CONTROL_SOCKET;
@@ -145,7 +142,7 @@ impl Node {
     /// Returns a [`StartError`], whose text is one line for the person who starts the node. If the engine fails,
     /// [`StartError::Engine`] contains its message, and the data folder is closed again.
     ///
-    /// [`Replicator::first_contact`]: replicator::Replicator::first_contact
+    /// [`Replicator::first_contact`]: crate::shared::replicator_trait::Replicator::first_contact
     pub async fn start_with(
         config: Config,
         tuning: Tuning,
@@ -213,7 +210,7 @@ impl Node {
     /// Returns how much of the disk the node uses, and how much it keeps free.
     pub fn space(&self) -> Space {
         let store = self.shared.store.figures();
-        let files = &self.shared.files;
+        let files = self.shared.files();
         Space {
             used_bytes: store.file_bytes + store.wal_bytes + files.figures().bytes,
             reserved_bytes: files

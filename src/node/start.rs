@@ -1,6 +1,5 @@
 //! Starts a node: binds the port, opens the data folder, loads the users, and starts the node's tasks.
 
-use super::jobs::apps;
 use std::io;
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -16,33 +15,29 @@ use tokio::net::TcpListener;
 use tokio::time::timeout;
 use tokio_util::task::TaskTracker;
 
-use super::Node;
-use super::accounts::account_store::AccountStore;
-use super::accounts::admin::{self, AdminToken};
-use super::clock::NodeClock;
-use super::config::Config;
-use super::features::paging;
-use super::health::ALARM_MINUTE;
-use super::jobs::supervision::start_job;
-use super::jobs::{
-    access, erasing, external_members, files, forwarding, health, housekeeping, mention_notices,
-    notifying, publish, restore_record, retention, room_changes, unused_rooms,
-};
-use super::notify::Waits;
-use super::online::names::Names;
-use super::online::people::People;
-use super::online::presence::Presence;
-use super::replicator::engine::{Engine, EngineError};
-use super::replicator::node_handle::NodeHandle;
-use super::rooms::Hub;
-use super::shared::catching_up::content_of;
-use super::shared::{Parts, Shared, Tuning};
-use super::store::damage::WAY_OUT;
-use super::store::provenance::{FolderRecord, Provenance};
-use super::store::{Clock, Commits, Store, StoreError, replacement};
-use super::support::critical_task;
-use super::transport::{accept, control_socket};
-use crate::jobs::standing;
+use crate::accounts::account_store::AccountStore;
+use crate::accounts::admin::{self, AdminToken};
+use crate::clock::NodeClock;
+use crate::config::Config;
+use crate::features::notifications::{self, Waits};
+use crate::features::{self, apps, people, status, team, unread};
+use crate::health::ALARM_MINUTE;
+use crate::jobs::{housekeeping, publish, restore_record};
+use crate::online::names::Names;
+use crate::online::people::People;
+use crate::online::presence::Presence;
+use crate::replicator::engine::{Engine, EngineError};
+use crate::replicator::node_handle::NodeHandle;
+use crate::rooms::Hub;
+use crate::shared::catching_up::content_of;
+use crate::shared::supervision::start_job;
+use crate::shared::{Parts, Shared, Tuning};
+use crate::store::damage::WAY_OUT;
+use crate::store::provenance::{FolderRecord, Provenance};
+use crate::store::{Clock, Commits, Store, StoreError, replacement};
+use crate::support::critical_task;
+use crate::transport::{accept, control_socket};
+use crate::{Node, dispatch};
 
 /// How long a starting node waits, at most, to synchronize its clock with the other nodes. The node serves clients only
 /// after this wait, so that their messages get correct timestamps.
@@ -126,19 +121,19 @@ pub(super) async fn start(
         listen,
     });
     if opened.record.provenance != Provenance::Own {
-        shared.files.forget_sent().await;
+        shared.files().forget_sent().await;
     }
     shared.catch_up.begin(opened.record);
     if let Some(chat) = &tuning.earlier_chat {
         shared.catch_up.expect(chat, &shared.config.data);
     }
-    shared.prepare_team(tuning.team, tuning.exposure);
-    shared.passwords.prepare(tuning.password_min);
-    shared.files.prepare(tuning.files).await;
+    team::prepare_team(&shared, tuning.team, tuning.exposure);
+    shared.sign_in().prepare(tuning.password_min);
+    shared.files().prepare(tuning.files).await;
     shared.measure_disk().await;
     let waits = Waits::of(tuning.timers);
     shared
-        .notifier
+        .notifications()
         .prepare(tuning.notify, waits, opened.preferences);
     shared
         .health
@@ -146,19 +141,18 @@ pub(super) async fn start(
     shared.resume_clock();
     apps::restore_progress(&shared);
     let tasks = TaskTracker::new();
-    tasks.spawn_boxed(health::answer_peers(Arc::clone(&shared)));
+    tasks.spawn_boxed(dispatch::answer_peers(Arc::clone(&shared)));
     start_engine(&shared, engine, opened.incarnation).await?;
     let peer = shared.replicator().address();
     start_publishing(&shared, opened.commits, &tasks);
     start_upkeep(&shared);
-    let problems = forwarding::Problems::default();
-    tasks.spawn_boxed(forwarding::run(Arc::clone(&shared), problems.clone()));
+    tasks.spawn_boxed(apps::post_outgoing_webhooks(Arc::clone(&shared)));
     start_account_upkeep(&shared, &tasks);
-    shared.apply_end_dates();
+    people::apply_end_dates(&shared);
     tasks.spawn_boxed(accept::run(Arc::clone(&shared), listener));
     match control_socket::bind(&shared.config.data) {
         Ok(listener) => {
-            tasks.spawn_boxed(control_socket::run(Arc::clone(&shared), listener, problems));
+            tasks.spawn_boxed(control_socket::run(Arc::clone(&shared), listener));
         }
         Err(error) => {
             let folder = shared.config.data.display();
@@ -177,25 +171,18 @@ pub(super) async fn start(
     })
 }
 
-/// Starts the jobs that look after health, apps, rooms, old messages and files.
+/// Starts the jobs of the features, and those that look after the node itself.
 fn start_upkeep(shared: &Arc<Shared>) {
     // The engine has to outlast it, so it is among the short tasks, which end first.
-    shared.tasks.spawn_boxed(health::run(Arc::clone(shared)));
+    shared
+        .tasks
+        .spawn_boxed(status::watch_health(Arc::clone(shared)));
     shared
         .tasks
         .spawn_boxed(apps::keep_progress_saved(Arc::clone(shared)));
-    start_job(shared, "access", access::run);
-    start_job(shared, "app rates", apps::watch_rates);
     start_job(shared, "housekeeping", housekeeping::run);
-    start_job(shared, "unused rooms", unused_rooms::run);
-    start_job(shared, "room changes", room_changes::run);
     start_job(shared, "restore record", restore_record::run);
-    start_job(shared, "external members", external_members::run);
-    start_job(shared, "standing", standing::run);
-    paging::start_jobs(shared);
-    start_job(shared, "retention", retention::run);
-    start_job(shared, "erasing", erasing::run);
-    start_job(shared, "files", files::run);
+    features::start_jobs(shared);
 }
 
 /// Starts the tasks that fetch the other nodes' facts, and tidy the stored ones.
@@ -216,9 +203,9 @@ fn start_account_upkeep(shared: &Arc<Shared>, tasks: &TaskTracker) {
 
 /// Starts the publishing task, and the jobs to which it passes the messages.
 fn start_publishing(shared: &Arc<Shared>, commits: Commits, tasks: &TaskTracker) {
-    let (mentions, delivering) = mention_notices::start(Arc::clone(shared));
+    let (mentions, delivering) = unread::start_mention_notices(Arc::clone(shared));
     tasks.spawn_boxed(delivering);
-    let (messages, notifying) = notifying::start(Arc::clone(shared));
+    let (messages, notifying) = notifications::start_notifying(Arc::clone(shared));
     tasks.spawn_boxed(notifying);
     let publishing = publish::run(Arc::clone(shared), commits, mentions, messages);
     tasks.spawn_boxed(critical_task::run_or_abort("publishing", publishing));

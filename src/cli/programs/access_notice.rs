@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use chat_client::query::{self, QUERY_TIMEOUT};
 use chat_common::output::Stream;
+use chat_node::Shared;
 use chat_node::accounts::facts::Accounts;
-use chat_node::{Shared, dispatch};
+use chat_node::features::{sign_in, team};
 use chat_protocol::accounts::{TicketCode, TicketInfo};
 use chat_protocol::public_url::PublicUrl;
 use chat_protocol::request;
@@ -25,11 +26,11 @@ const POLL: Duration = Duration::from_millis(250);
 
 /// Says so if strangers can get in, or if `--open` has no effect. The node must be current.
 pub(super) fn warning(node: &Shared, options: &TeamArgs) -> Option<String> {
-    if options.open && node.is_invite_only() {
+    if options.open && team::is_invite_only(node) {
         return Some(stays_closed());
     }
     let chat = chat_command();
-    node.is_exposed().then(|| {
+    team::is_exposed(node).then(|| {
         format!(
             "{OPEN_WARNING}\n`{chat} team set --access invite-only` ends that, and `{chat} invitation create --owner` prints a link for its first owner."
         )
@@ -54,7 +55,7 @@ pub(super) async fn of_team(
     let chat = chat_command();
     let name = node.team_name();
     let team = clean(name.as_deref().unwrap_or("This chat"), false);
-    let mut text = if !node.is_invite_only() {
+    let mut text = if !team::is_invite_only(node) {
         format!(
             "{team} was in use before, so --team leaves it open; `{chat} team set --access invite-only` changes that.\n"
         )
@@ -71,7 +72,7 @@ pub(super) async fn of_team(
     if has_owner {
         return text;
     }
-    match dispatch::owner_link(node).await {
+    match sign_in::owner_link(node).await {
         Ok(mut ticket) => {
             let code = ticket.ticket.as_deref().map(TicketCode::parse);
             if let (Some(public_url), Some(Ok(code))) = (public_url, code) {
@@ -103,7 +104,7 @@ pub(super) async fn of_trial(node: &Shared, public_url: Option<&PublicUrl>) -> S
     if node.accounts.look(Accounts::has_owner) {
         return format!("\nThe owner can type /trial to see {steps}.\n");
     }
-    match dispatch::owner_link(node)
+    match sign_in::owner_link(node)
         .await
         .and_then(|link| TicketCode::parse(&link.ticket.unwrap_or_default()))
     {
@@ -129,7 +130,7 @@ pub(super) async fn at_node(node: &Shared, options: &TeamArgs) {
     }
     loop {
         let revision = node.accounts.revision();
-        if options.team.is_some() || node.awaits_owner() {
+        if options.team.is_some() || team::awaits_owner(node) {
             break;
         }
         node.accounts.changed_since(revision).await;

@@ -11,10 +11,10 @@ use chat_protocol::{
     ClientFrame, ErrorCode, Re, Refusal, Request, Response, RoomKey, RoomRef, ServerFrame,
 };
 
-use super::accounts::not_secure;
-use super::call::{Call, Caller, needs_session};
-use super::node_status::stats;
 use super::priority;
+use crate::features::apps;
+use crate::features::status::stats_frame;
+use crate::handler::{Call, Caller, external_member_refusal, needs_session, not_secure};
 use crate::session::{Answer, Handling, Kind, NodeSession, Rights, StatsEvery, Verdict};
 use crate::shared::Shared;
 
@@ -90,7 +90,7 @@ pub(crate) fn handle_skipped(session: &mut NodeSession, refusal: Refusal) -> Han
 /// Returns the next frame for a client that asked for periodic `stats` frames.
 pub(crate) fn repeated_stats(session: &NodeSession, every: &StatsEvery) -> Handling {
     let admin = session.user().is_some_and(|user| user.admin);
-    stats(session, admin, every.re.clone(), every.node.clone()).into_handling()
+    stats_frame(session, admin, every.re.clone(), every.node.clone()).into_handling()
 }
 
 /// Checks a request against its row in the table of requests: the rate limit, the session's rights, and the connection.
@@ -132,15 +132,10 @@ fn check_secrecy(session: &NodeSession, secrecy: Secrecy) -> Result<(), Refusal>
 fn check_app_rate(session: &NodeSession, kind: Kind) -> Result<(), Refusal> {
     match session.user() {
         Some(user) if kind == Kind::Message && matches!(user.rights, Rights::App { .. }) => {
-            session.shared().check_app_rate(&user.uid)
+            apps::check_app_rate(session.shared(), &user.uid)
         }
         _ => Ok(()),
     }
-}
-
-pub(super) fn external_member_refusal() -> Refusal {
-    let message = "an external member cannot do this: ask a team member";
-    Refusal::new(ErrorCode::Forbidden, message)
 }
 
 /// Checks that the session may make this request: an app, for example, may only use the rooms that it was granted.
@@ -163,7 +158,7 @@ fn check_rights(session: &NodeSession, rule: &Rule<'_>) -> Result<(), Refusal> {
         Rights::App { .. } => session
             .shared()
             .accounts
-            .look(|accounts| super::login::rights_of(accounts, &user.uid))
+            .look(|accounts| crate::session::rights::rights_of(accounts, &user.uid))
             .check_rule(rule, find),
         rights => rights.check_rule(rule, find),
     }

@@ -19,7 +19,8 @@ use std::time::Duration;
 use chat_protocol::Response;
 use chat_protocol::cluster_secret::Secret;
 
-use super::{handle_line, sign_in};
+use super::incoming::handle_line;
+use crate::features::sign_in::sign_in;
 use crate::session::{Answer, AnswerFuture, Effect, NodeSession};
 use crate::{Config, Node};
 
@@ -170,7 +171,7 @@ async fn somebody_who_lost_a_room_while_joining_it_does_not_enter() {
     ask(&mut alice, EXPEL).await;
     for lost in bob.check_accounts().unwrap() {
         let room = lost.channel.room().unwrap().clone();
-        super::leave_room(&node.shared, bob.user().unwrap(), &room);
+        crate::features::rooms::leave_room(&node.shared, bob.user().unwrap(), &room);
     }
     let checked = bob.check_entry(joined);
     assert!(text(&checked).contains("no_such_room") && checked.effects.is_empty());

@@ -11,6 +11,7 @@ use chat_common::ticks;
 use chat_protocol::RoomName;
 use chat_protocol::requests::on_demand::CROWDED_ABOVE;
 
+use crate::features::{people, sign_in};
 use crate::online::presence::Notice;
 use crate::rooms::ChannelKey;
 use crate::shared::Shared;
@@ -66,10 +67,10 @@ pub async fn run(shared: Arc<Shared>) {
 
         if tick == devices_due {
             devices_due += TICKS_DEVICES * shared.people().presence.thousands_online();
-            shared.update_devices_seen();
+            sign_in::update_devices_seen(&shared);
         }
         if tick % TICKS_SIGN_ON == 0 {
-            shared.remind_of_sign_on_limits();
+            sign_in::remind_of_sign_on_limits(&shared);
         }
         if tick % TICKS_FORGET == 0 {
             forget_old(&shared);
@@ -164,5 +165,5 @@ fn update_people(shared: &Arc<Shared>, seen: bool) {
         (records, notices)
     });
     shared.remember(records);
-    shared.show_to_watching(&shared.watchers.take_changed());
+    people::show_to_watching(shared, &shared.watchers.take_changed());
 }

@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use chat_protocol::{RoomKey, RoomName, VersionVector};
 
-use super::mention_notices::MentionQueue;
-use super::notifying::MessageQueue;
+use crate::features::notifications::MessageQueue;
+use crate::features::unread::MentionQueue;
 use crate::online::people::RoomView;
 use crate::rooms::ring::RING_LINES_MAX;
 use crate::rooms::{ChannelKey, Publishing, RingLine, render};

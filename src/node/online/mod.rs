@@ -3,4 +3,3 @@
 pub mod names;
 pub mod people;
 pub mod presence;
-pub(crate) mod receipts;

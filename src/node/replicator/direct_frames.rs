@@ -7,7 +7,7 @@ use chat_protocol::files::peer::FileFrame;
 use chat_protocol::health::NodeFrame;
 use chat_protocol::peer::Incarnation;
 
-use crate::files::{FilePeers, PeerRegistration};
+use crate::features::files::{FilePeers, PeerRegistration};
 use crate::health::{PeerReports, ReportLink};
 use crate::support::peer_channel::PeerChannel;
 

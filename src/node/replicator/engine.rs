@@ -3,7 +3,7 @@
 //! A node is started with an [`Engine`]. The engine creates a [`Replicator`], through which the node sends data to the
 //! other nodes. The engine also gets a [`NodeHandle`], through which it delivers the data that the other nodes send.
 //! The mesh in [`cluster`](crate::cluster) is the built-in engine; [`Alone`] is for a standalone node. Every engine has
-//! to pass the tests in `tests/it/seam`, which use nothing but this interface.
+//! to pass the tests in `tests/it/cluster/seam`, which use nothing but this interface.
 
 use std::fmt::Display;
 use std::future::{Future, ready};

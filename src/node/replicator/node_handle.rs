@@ -27,6 +27,8 @@ use futures_util::future::BoxFuture;
 use super::direct_frames::DirectFrames;
 use crate::clock::NodeClock;
 use crate::config::Config;
+use crate::features::status::own_figures;
+use crate::features::{notifications, rooms, sign_in, threads, unread};
 use crate::monitoring::metrics::PeerPortRefusals;
 use crate::online::presence::Heard;
 use crate::rooms::ChannelKey;
@@ -34,7 +36,6 @@ use crate::shared::catching_up::readiness::PeerSearch;
 use crate::shared::catching_up::{Announcement, PeerLink};
 use crate::shared::replicator_trait::Typist;
 use crate::shared::{SERVER, Shared, Tuning};
-use crate::stats::own_figures;
 use crate::store::{BeforeCommit, Ingested, Reader, StoreError};
 use crate::support::version_gate::VersionGate;
 
@@ -159,7 +160,7 @@ impl NodeHandle {
 
     pub(crate) fn direct_frames(&self) -> DirectFrames {
         DirectFrames {
-            files: Arc::clone(&self.shared.files.peers),
+            files: Arc::clone(&self.shared.files().peers()),
             reports: Arc::clone(&self.shared.health.peers),
         }
     }
@@ -345,7 +346,7 @@ impl NodeHandle {
     /// Shows that a user on another node is typing, or has stopped. The engine should drop such a
     /// report if it arrives late.
     pub fn show_typing(&self, typist: &Typist) {
-        self.shared.show_typing(typist);
+        rooms::show_typing(&self.shared, typist);
     }
 }
 
@@ -420,19 +421,19 @@ impl NodeHandle {
     /// request them again.
     pub async fn take_soft(&self, rows: Vec<SoftRow>) -> Result<(), StoreError> {
         let news = self.shared.store.merge_soft(rows).await?;
-        self.shared.take_preferences(&news);
-        self.shared.show_marks(&news);
+        notifications::take_preferences(&self.shared, &news);
+        unread::show_marks(&self.shared, &news);
         self.shared.paging().take_rows(&news);
-        self.shared.show_broadcasts(&news).await;
+        threads::show_broadcasts(&self.shared, &news).await;
         let now = self.shared.now();
         let mut read: BTreeMap<(&Uid, &RoomKey), VersionVector> = BTreeMap::new();
         for row in &news {
             if let Some((register, own)) = Register::own_room_in(row) {
                 if let RoomKey::Room(room) = &register.room {
                     let uid = &register.uid;
-                    self.shared.announce_membership(uid, room, own.is_on());
+                    rooms::announce_membership(&self.shared, uid, room, own.is_on());
                     if own.is_on() {
-                        self.shared.show_joined(uid, room, None);
+                        rooms::show_joined(&self.shared, uid, room, None);
                     }
                 }
                 continue;
@@ -443,7 +444,7 @@ impl NodeHandle {
             }
             match row {
                 SoftRow::Device(device) if device.is_new(now) => {
-                    self.shared.announce_device(device);
+                    sign_in::announce_device(&self.shared, device);
                 }
                 SoftRow::Room { .. } | SoftRow::Device(_) => {}
                 SoftRow::User(user) => self.shared.merge_user(user),
@@ -478,14 +479,15 @@ impl NodeHandle {
         shared.watchers.note_reading(uid);
         let logs = shared.held_logs(Arc::new(shared.store.held()));
         if logs.are_few() {
-            return shared.show_read(uid, room, changed, None);
+            return unread::show_read(shared, uid, room, changed, None);
         }
         let user = uid.clone();
         let key = room.clone();
         let read = move |reader: &Reader| {
             reader.marker_to_show(&key, reader.read_marker(&user, &key)?, &logs)
         };
-        shared.show_read(
+        unread::show_read(
+            shared,
             uid,
             room,
             shared.store.read(read).await.unwrap_or(changed),

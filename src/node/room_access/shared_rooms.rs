@@ -1,4 +1,4 @@
-//! A cache of the people whom external members know. `shared/external_members.rs` fills it from the store.
+//! A cache of the people whom external members know. `features/people/external_members` fills it from the store.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Mutex;

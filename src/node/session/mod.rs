@@ -13,14 +13,12 @@ mod code_exchange;
 mod limits;
 mod lost_room;
 mod response;
-mod rights;
+pub(crate) mod rights;
 
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::atomic::{AtomicBool, AtomicU8, Ordering};
 use std::sync::{Arc, Mutex};
 
-pub(crate) use self::code_exchange::CodeExchange;
-pub use answer_queue::{AnswerQueue, IN_FLIGHT_MAX};
 use chat_common::lock::lock;
 use chat_protocol::health::Fitness;
 use chat_protocol::limits::SESSION_ROOMS_MAX;
@@ -29,25 +27,26 @@ use chat_protocol::requests::Lane;
 use chat_protocol::server::CloseReason;
 use chat_protocol::soft::DeviceRecord;
 use chat_protocol::{ErrorCode, Refusal, RoomName, Ts, Uid};
-pub use limits::{FLOOD_REFUSALS, FLOOD_WINDOW, Kind, SessionLimits, Verdict};
-pub use lost_room::LostRoom;
-pub use response::{
-    Answer, AnswerFuture, Effect, Handling, Identity, SignIn, StatsEvery, VerifiedUser,
-    signed_out_answer, signed_out_message, too_many_connections,
-};
-pub use rights::Rights;
-pub(crate) use rights::no_direct_messages;
 use smallvec::SmallVec;
 use tracing::Span;
 
-use super::accounts::facts::{Accounts, DeviceSignIn, SignedOut};
-use super::monitoring::metrics::GaugeGuard;
-use super::online::names::Stay;
-use super::online::presence::{Notice, SessionId};
-use super::rooms::{ChannelKey, Except};
-use super::shared::Shared;
-use crate::accounts::facts::Denial;
-use crate::accounts::facts::KnownFactor;
+pub use self::answer_queue::{AnswerQueue, IN_FLIGHT_MAX};
+pub(crate) use self::code_exchange::CodeExchange;
+pub use self::limits::{FLOOD_REFUSALS, FLOOD_WINDOW, Kind, SessionLimits, Verdict};
+pub use self::lost_room::LostRoom;
+pub use self::response::{
+    Answer, AnswerFuture, Effect, Handling, Identity, SignIn, StatsEvery, VerifiedUser,
+    signed_out_answer, signed_out_message, too_many_connections,
+};
+pub use self::rights::Rights;
+pub(crate) use self::rights::no_direct_messages;
+use crate::accounts::facts::{Accounts, Denial, DeviceSignIn, KnownFactor, SignedOut};
+use crate::features::sign_in;
+use crate::monitoring::metrics::GaugeGuard;
+use crate::online::names::Stay;
+use crate::online::presence::{Notice, SessionId};
+use crate::rooms::{ChannelKey, Except};
+use crate::shared::Shared;
 
 /// Maximum entries in a session's `known_former_users`. When a user first writes to a guest who has moved to another
 /// account, the node sends a notice and adds the guest to that list. Once the list is full, the notice is repeated for
@@ -455,7 +454,7 @@ impl NodeSession {
         shared.remember(left.into_iter().collect());
         let is_signed_out = user.is_signing_out.load(Ordering::Relaxed);
         let device = (!is_signed_out).then(|| user.device(now));
-        shared.device_closed(user.session, device);
+        sign_in::device_closed(shared, user.session, device);
     }
 }
 

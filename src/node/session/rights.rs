@@ -2,7 +2,9 @@
 //! An app may only write to some rooms. If it may read them, it also takes part in direct conversations.
 
 use chat_protocol::requests::{Right, Rule};
-use chat_protocol::{ClientFrame, ErrorCode, Refusal, RoomName, RoomRef};
+use chat_protocol::{ClientFrame, ErrorCode, Refusal, RoomName, RoomRef, Uid};
+
+use crate::accounts::facts::Accounts;
 
 /// The requests that a session may make.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -102,4 +104,14 @@ pub(crate) fn no_direct_messages() -> Refusal {
 
 fn forbidden(message: String) -> Refusal {
     Refusal::new(ErrorCode::Forbidden, message)
+}
+
+pub(crate) fn rights_of(accounts: &Accounts, uid: &Uid) -> Rights {
+    match accounts.get(uid).and_then(|account| account.app.as_ref()) {
+        Some(app) => Rights::App {
+            rooms: app.rooms.clone(),
+            read: app.read,
+        },
+        None => Rights::Everything,
+    }
 }

@@ -17,6 +17,7 @@ use chat_protocol::stats::NodeInfo;
 use tokio::time::timeout;
 
 use super::{SERVER, Shared};
+use crate::features::notifications;
 use crate::health::{DiskUsage, Sighting};
 use crate::store::backup;
 
@@ -53,13 +54,13 @@ impl Shared {
         alarms.extend(self.clock.alarms(self.store.last_written()));
         alarms.extend(self.catch_up.alarm());
         alarms.extend(self.catch_up.data_missing());
-        alarms.extend(self.files.alarm(disk.free_bytes));
+        alarms.extend(self.files().alarm(disk.free_bytes));
         let too_old = self.accounts.gate.alarms(Instant::now());
         // A node that is too old ends its handshakes as one with another secret does.
         alarms.retain(|alarm| too_old.is_empty() || alarm.kind != AlarmKind::OtherSecret);
         alarms.extend(too_old);
-        self.sweep_target_problems();
-        alarms.extend(self.notifier.health.alarms(self.now()));
+        notifications::sweep_target_problems(self);
+        alarms.extend(self.notifications().alarms(self.now()));
         alarms.extend(self.paging().alarms());
         alarms.extend(self.health.job_alarms());
         alarms.extend(self.search_alarm());
@@ -88,7 +89,7 @@ impl Shared {
     pub(crate) async fn measure_disk(&self) {
         let measuring = Arc::clone(&self.health.measuring).lock_owned().await;
         let store = self.store.clone();
-        let files = Arc::clone(&self.files);
+        let files = Arc::clone(self.files());
         let data = self.config.data.clone();
         let measured = tokio::task::spawn_blocking(move || {
             let _measuring = measuring;
@@ -159,10 +160,10 @@ impl Shared {
 
     pub(crate) fn extra_figures(&self) -> ExtraFigures {
         ExtraFigures {
-            notifications: self.notifier.health.figures(),
+            notifications: self.notifications().figures(),
             entrances: self.metrics.bridges.entrances(),
             free_bytes: self.health.disk_usage().free_bytes,
-            ..self.files.figures()
+            ..self.files().figures()
         }
     }
 

@@ -2,31 +2,21 @@
 //! in an [`Arc`].
 
 pub(super) mod account_changes;
-mod apps;
 mod candidates;
 pub(super) mod catching_up;
-mod directory;
-mod erasing;
-mod external_members;
+mod feature_states;
 mod health;
-mod named_people;
-mod notifications;
-mod open_members;
+mod lookups;
 pub(super) mod own_messages;
-pub(super) mod own_rooms;
 pub(super) mod replicator_trait;
-mod retention;
-mod room_states;
 mod short_vectors;
-mod sign_on_notices;
-mod team;
+pub(crate) mod supervision;
 mod timekeeping;
-pub(crate) mod trial;
 mod tuning;
 mod versions;
 pub(crate) mod watchers;
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashSet;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, Weak};
@@ -35,52 +25,34 @@ use std::time::{Duration, Instant};
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_common::starttls::ClusterKey;
-use chat_protocol::MessageId;
-use chat_protocol::fact::Rank;
 use chat_protocol::presence::UserRecord;
 use chat_protocol::public_url::PublicUrl;
-use chat_protocol::server::Typing;
-use chat_protocol::soft::DeviceRecord;
 use chat_protocol::{RoomKey, RoomName, ServerFrame, Ts, Uid, VersionVector};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
-use crate::apps::{AppFeeds, RateLimits};
-use crate::online::receipts::Receipts;
-use crate::store::RoomIndex;
-
-use self::replicator_trait::{Alone, Replicator, Typist};
-pub(crate) use self::team::PendingAccess;
+use self::feature_states::FeatureStates;
+use self::replicator_trait::{Alone, Replicator};
 pub use self::tuning::Tuning;
-use super::accounts::account_store::AccountStore;
-use super::accounts::admin::AdminToken;
-use super::accounts::failed_sign_ins::FailedSignIns;
-use super::accounts::first_passwords::FirstPasswords;
-use super::accounts::passwords::Passwords;
-use super::accounts::sign_in_pauses::SignInPauses;
-use super::accounts::tokens::Tokens;
-use super::clock::NodeClock;
-use super::config::Config;
-use super::features::paging::{Paging, PagingState};
-use super::files::Files;
-use super::health::HealthWatch;
-use super::monitoring::metrics::Metrics;
-use super::notify::Notifier;
-use super::online::people::People;
-use super::online::presence::{Notice, SessionId};
-use super::room_access::{RoomAccess, SharedRooms};
-use super::rooms::{ChannelKey, Except, Hub};
-use super::store::{Clock, SoftRow, Store, StoreError, WriteReceipt};
-use super::support::warning_limiter::Warnings;
+use crate::accounts::account_store::AccountStore;
+use crate::accounts::admin::AdminToken;
+use crate::accounts::tokens::Tokens;
+use crate::clock::NodeClock;
+use crate::config::Config;
+use crate::health::HealthWatch;
+use crate::monitoring::metrics::Metrics;
+use crate::online::people::People;
+use crate::online::presence::{Notice, SessionId};
+use crate::room_access::{RoomAccess, SharedRooms};
+use crate::rooms::{ChannelKey, Except, Hub};
+use crate::store::{Clock, RoomIndex, SoftRow, Store, StoreError, WriteReceipt};
+use crate::support::warning_limiter::Warnings;
 
 /// The name and version of this program, as the node sends them to clients.
 pub const SERVER: &str = concat!("chat/", env!("CARGO_PKG_VERSION"));
 
 /// How long changed records of users wait in memory, so that several can be stored in one transaction.
 const SAVE_DELAY: Duration = Duration::from_millis(20);
-
-/// Maximum counts of unread messages at a time: half of the store's readers.
-const COUNTS_AT_ONCE: usize = 2;
 
 pub struct Shared {
     pub config: Config,
@@ -89,7 +61,6 @@ pub struct Shared {
     /// that the system has chosen.
     pub listen: SocketAddr,
     pub store: Store,
-    pub(crate) files: Arc<Files>,
     pub hub: Hub,
     pub tokens: Tokens,
     pub admin: AdminToken,
@@ -114,23 +85,9 @@ pub struct Shared {
     pub accounts: AccountStore,
     pub(crate) catch_up: catching_up::CatchUp,
     pub(crate) health: HealthWatch,
-    pub(crate) receipts: Mutex<Receipts>,
-    /// Messages of which this node has only changes, with the time since which a bot waits for them.
-    pub(crate) awaited_messages: Mutex<HashMap<MessageId, Instant>>,
-    pub(crate) app_feeds: Mutex<AppFeeds>,
-    pub(crate) app_limits: Mutex<RateLimits>,
-    pub(super) team: team::TeamSetup,
     pub(super) watchers: watchers::Watchers,
     pub(crate) room_index: RoomIndex,
-    shared_rooms: SharedRooms,
-    pub(super) notifier: Notifier,
-    paging: PagingState,
-    pub passwords: Passwords,
-    pub(super) failed_sign_ins: Mutex<FailedSignIns>,
-    pub(super) sign_in_pauses: Mutex<SignInPauses>,
-    pub(super) first_passwords: Mutex<FirstPasswords>,
-    /// Lets only some of the store's readers count unread messages, so that joins and history never wait for counts.
-    pub(super) counting: crate::store::ReadPlaces,
+    pub(crate) shared_rooms: SharedRooms,
     /// Held while somebody uses a ticket, or creates an app or a conversation. Otherwise two concurrent requests could
     /// both redeem a single-use ticket, or create the same thing twice.
     pub redeeming: tokio::sync::Mutex<()>,
@@ -140,12 +97,10 @@ pub struct Shared {
     next_session: AtomicU64,
     /// Records of users and devices that are about to be stored.
     unsaved_rows: Mutex<Vec<SoftRow>>,
-    /// For each open session of a member, the member's device. The node regularly updates the last-seen times of these
-    /// devices.
-    open_devices: Mutex<HashMap<SessionId, DeviceRecord>>,
     /// A weak reference to `self`, from which `&self` methods get an `Arc` for the tasks that they spawn.
     weak_self: Weak<Shared>,
     replicator: OnceLock<Arc<dyn Replicator>>,
+    features: FeatureStates,
 }
 
 /// The arguments of [`Shared::new`].
@@ -179,10 +134,7 @@ impl Shared {
         Arc::new_cyclic(|me| Shared {
             weak_self: me.clone(),
             tokens: Tokens::new(&config.secret),
-            files: Files::new(&config, store.clone()),
-            app_feeds: Mutex::default(),
-            app_limits: Mutex::new(RateLimits::new(config.rate)),
-            paging: PagingState::new(config.rate),
+            features: FeatureStates::new(&config, &store),
             metrics: Metrics::new(&config.name),
             bridge_warnings: Warnings::default(),
             config,
@@ -202,23 +154,13 @@ impl Shared {
             accounts,
             catch_up: catching_up::CatchUp::default(),
             health: HealthWatch::default(),
-            receipts: Mutex::default(),
-            team: team::TeamSetup::default(),
             watchers: watchers::Watchers::default(),
             room_index: RoomIndex::default(),
-            awaited_messages: Mutex::default(),
             shared_rooms: SharedRooms::default(),
-            notifier: Notifier::default(),
-            passwords: Passwords::default(),
-            failed_sign_ins: Mutex::default(),
-            sign_in_pauses: Mutex::default(),
-            first_passwords: Mutex::default(),
-            counting: crate::store::ReadPlaces::new(COUNTS_AT_ONCE),
             redeeming: tokio::sync::Mutex::default(),
             catch_up_failed: Mutex::new(None),
             next_session: AtomicU64::new(1),
             unsaved_rows: Mutex::default(),
-            open_devices: Mutex::default(),
             replicator: OnceLock::new(),
         })
     }
@@ -296,10 +238,6 @@ impl Shared {
         lock(&self.people)
     }
 
-    pub(crate) fn paging(&self) -> Paging<'_> {
-        Paging::new(self, &self.paging)
-    }
-
     /// Returns the rules for who may see which room.
     pub(crate) fn access(&self) -> RoomAccess<'_> {
         RoomAccess {
@@ -366,62 +304,11 @@ impl Shared {
         }
     }
 
-    /// Sends a typing notice to this node's sessions that read the room.
-    pub fn show_typing(&self, typist: &Typist) {
-        for (key, view) in self.access().channels_of(&typist.room) {
-            let frame = ServerFrame::Typing(Typing {
-                room: view.label,
-                user: typist.name.as_str().to_owned(),
-                uid: typist.uid.clone(),
-                on: typist.on,
-            });
-            self.hub
-                .say(&key, &frame, Some(Except::User(typist.uid.clone())));
-        }
-    }
-
     /// Stores records of users and sends them to the other nodes, in the background. Records that come at almost the
     /// same time share one transaction. If a crash loses a record, the node gets it again from the user's token or from
     /// another node.
     pub fn remember(self: &Arc<Self>, users: Vec<UserRecord>) {
         self.save_soon(users.into_iter().map(SoftRow::User).collect());
-    }
-
-    /// Records that a session on this device has opened. The node keeps a list of devices only for members.
-    pub fn device_opened(self: &Arc<Self>, session: SessionId, device: DeviceRecord) {
-        let rank = self.accounts.look(|accounts| accounts.rank(&device.uid));
-        if rank > Rank::Guest {
-            lock(&self.open_devices).insert(session, device.clone());
-            self.save_soon(vec![SoftRow::Device(device)]);
-        }
-    }
-
-    /// Records that a session has ended. `device` is `None` if the user's device was signed out, and so is no longer in
-    /// the list of devices.
-    pub fn device_closed(self: &Arc<Self>, session: SessionId, device: Option<DeviceRecord>) {
-        let was_listed = lock(&self.open_devices).remove(&session).is_some();
-        let device = device.filter(|_| was_listed);
-        self.save_soon(device.into_iter().map(SoftRow::Device).collect());
-    }
-
-    /// Returns whether a device has a session on this node. `signed_in_at` identifies the device.
-    pub fn is_device_online(&self, uid: &Uid, signed_in_at: Ts) -> bool {
-        let open = lock(&self.open_devices);
-        open.values()
-            .any(|device| device.uid == *uid && device.signed_in_at == signed_in_at)
-    }
-
-    /// Updates the last-seen time of the devices that have open sessions.
-    pub fn update_devices_seen(self: &Arc<Self>) {
-        let last_seen = self.now();
-        let devices: Vec<DeviceRecord> = lock(&self.open_devices).values().cloned().collect();
-        let seen = |device| {
-            SoftRow::Device(DeviceRecord {
-                last_seen,
-                ..device
-            })
-        };
-        self.save_soon(devices.into_iter().map(seen).collect());
     }
 
     /// Sends a notice about the user's account or rooms to the user's sessions on this node, except the session
@@ -431,36 +318,8 @@ impl Shared {
         self.hub.say(&key, &frame, except.map(Except::Session));
     }
 
-    /// Tells the user's sessions on this node that another device has signed in.
-    pub fn announce_device(&self, device: &DeviceRecord) {
-        let notice = ServerFrame::SignedIn {
-            device: device.name.clone(),
-            address: device.address.clone(),
-        };
-        self.notify_user(&device.uid, notice, None);
-    }
-
-    /// Tells the user's sessions on this node that a lost password was replaced on `device`, so that the user can undo
-    /// the replacement.
-    pub fn announce_lost_password(&self, uid: &Uid, device: Ts) {
-        let now = self.now();
-        let replacement = self
-            .accounts
-            .look(|accounts| accounts.replacement(uid, now));
-        let Some(replacement) = replacement.filter(|current| current.device == device) else {
-            return;
-        };
-        let is_on_device = |open: &DeviceRecord| open.uid == *uid && open.signed_in_at == device;
-        let session = {
-            let open = lock(&self.open_devices);
-            let mut open = open.iter();
-            open.find(|(_, open)| is_on_device(open)).map(|(id, _)| *id)
-        };
-        let until = replacement.until;
-        self.notify_user(uid, ServerFrame::PasswordReplaced { until }, session);
-    }
-
-    fn save_soon(self: &Arc<Self>, rows: Vec<SoftRow>) {
+    /// Stores soft rows in the background, together with others that come at almost the same time.
+    pub(crate) fn save_soon(self: &Arc<Self>, rows: Vec<SoftRow>) {
         if rows.is_empty() {
             return;
         }
@@ -519,28 +378,6 @@ impl Shared {
             self.replicator().soft_changed();
         }
         Ok(news)
-    }
-
-    /// Tells the user's sessions on this node that the user has joined a room. Skips `except`, the session that joined.
-    pub fn show_joined(&self, uid: &Uid, room: &RoomName, except: Option<SessionId>) {
-        let channel = self.access().visible_channel(room, uid);
-        if let Some(room) = channel.and_then(|channel| channel.room_label()) {
-            self.notify_user(uid, ServerFrame::Joined { room }, except);
-        }
-    }
-
-    /// Tells the user's sessions on this node that a read marker has moved. Skips the session that moved it.
-    pub fn show_read(
-        &self,
-        uid: &Uid,
-        room: &RoomKey,
-        since: VersionVector,
-        except: Option<SessionId>,
-    ) {
-        let room = self.access().room_label(room, uid);
-        let frame = ServerFrame::Read(chat_protocol::server::ReadMoved { room, since });
-        let key = ChannelKey::Personal(uid.clone());
-        self.hub.say(&key, &frame, except.map(Except::Session));
     }
 }
 

@@ -8,9 +8,9 @@ use chat_protocol::bridge::handshake::Exposure;
 use chat_protocol::limits::ADDRESS_CONNECTIONS_MAX;
 
 use super::catching_up::EarlierChat;
-use crate::files::FileSettings;
+use crate::features::files::FileSettings;
+use crate::features::notifications::NotifyOptions;
 use crate::health::HealthOptions;
-use crate::notify::NotifyOptions;
 use crate::online::presence::NODE_SILENT_US_MAX;
 
 const HELLO: Timer = Timer("hello", Duration::from_secs(30));

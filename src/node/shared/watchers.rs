@@ -5,9 +5,7 @@ use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
 use std::sync::Mutex;
 
 use chat_common::lock::lock;
-use chat_protocol::register::Register;
 use chat_protocol::requests::{Person, ThreadState};
-use chat_protocol::soft::SoftRow;
 use chat_protocol::{MessageId, RoomKey, RoomName, ServerFrame, Uid};
 
 use super::Shared;
@@ -319,43 +317,6 @@ impl Shared {
 
     pub(crate) fn show_history_changed(&self) {
         self.tell_watchers(&self.watchers.all(), ServerFrame::HistoryChanged {});
-    }
-
-    /// Tells users which of these newly stored rows change their threads, their counts or their saved messages.
-    pub(crate) fn show_marks(&self, rows: &[SoftRow]) {
-        for (uid, room) in BTreeSet::from_iter(rows.iter().filter_map(Register::thread_change_in)) {
-            self.watchers.note_reading(&uid);
-            self.tell_watchers([&uid], ServerFrame::ThreadsChanged { state: None });
-            self.show_unread_changed(&uid, Some(room));
-        }
-        let savers = BTreeSet::from_iter(rows.iter().filter_map(Register::saved_change_in));
-        if !savers.is_empty() {
-            self.tell_watchers(&savers, ServerFrame::SavedChanged {});
-        }
-    }
-
-    /// Announces the replies that these newly stored rows also send to their rooms, as far as they have arrived.
-    pub(crate) async fn show_broadcasts(&self, rows: &[SoftRow]) {
-        for (room, at, key) in rows.iter().filter_map(Register::broadcast_in) {
-            let searched = room.clone();
-            if let Ok(Some(id)) = self
-                .store
-                .read(move |reader| reader.message_with_key(&searched, at, &key))
-                .await
-            {
-                self.show_broadcast(&room, &id);
-            }
-        }
-    }
-
-    pub(crate) fn show_broadcast(&self, room: &RoomKey, reply: &MessageId) {
-        for uid in &self.watchers.all() {
-            if self.has_session_in(uid, room) && self.access().may_see(room, uid) {
-                let room = self.access().room_label(room, uid);
-                let id = reply.clone();
-                self.tell_watchers([uid], ServerFrame::ReplyBroadcast { room, id });
-            }
-        }
     }
 
     /// Sends a notice with the state of a thread. If the user has read something since `read_at`, the state could undo a

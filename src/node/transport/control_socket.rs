@@ -18,9 +18,8 @@ use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{UnixListener, UnixStream};
 use tokio::time::{sleep, timeout};
 
-use crate::control::Session;
 use crate::dispatch;
-use crate::jobs::forwarding::Problems;
+use crate::handler::OperatorSession;
 use crate::shared::Shared;
 
 /// The name of the socket's file in the node's data folder.
@@ -49,7 +48,7 @@ pub fn bind(folder: &Path) -> io::Result<UnixListener> {
 }
 
 /// Answers requests until the node stops.
-pub async fn run(shared: Arc<Shared>, listener: UnixListener, problems: Problems) {
+pub async fn run(shared: Arc<Shared>, listener: UnixListener) {
     loop {
         let accepted = tokio::select! {
             () = shared.stop.cancelled() => return,
@@ -60,7 +59,7 @@ pub async fn run(shared: Arc<Shared>, listener: UnixListener, problems: Problems
             continue;
         };
         if is_own_user(&stream) {
-            let serving = serve(Arc::clone(&shared), problems.clone(), stream);
+            let serving = serve(Arc::clone(&shared), stream);
             shared.tasks.spawn_boxed(async move {
                 if let Err(error) = serving.await {
                     tracing::debug!(%error, "a request on the control socket got no answer");
@@ -81,8 +80,8 @@ fn is_own_user(stream: &UnixStream) -> bool {
 }
 
 /// Answers requests until the client closes the connection or the node stops.
-async fn serve(shared: Arc<Shared>, problems: Problems, stream: UnixStream) -> io::Result<()> {
-    let mut session = Session::new(Arc::clone(&shared), problems);
+async fn serve(shared: Arc<Shared>, stream: UnixStream) -> io::Result<()> {
+    let mut session = OperatorSession::new(Arc::clone(&shared));
     let (reader, mut writer) = stream.into_split();
     let mut reader = BufReader::new(reader);
     loop {
@@ -102,12 +101,16 @@ async fn serve(shared: Arc<Shared>, problems: Problems, stream: UnixStream) -> i
     }
 }
 
-async fn answer(shared: &Arc<Shared>, session: &mut Session, line: &str) -> io::Result<Vec<u8>> {
+async fn answer(
+    shared: &Arc<Shared>,
+    session: &mut OperatorSession,
+    line: &str,
+) -> io::Result<Vec<u8>> {
     if !line.starts_with(r#"{"control":"#) {
         let answer = dispatch::handle_at_shell(shared, line).await;
         return Ok(answer.frames.iter().flat_map(Response::encode).collect());
     }
-    let mut bytes = serde_json::to_vec(&session.answer(line).await)?;
+    let mut bytes = serde_json::to_vec(&dispatch::handle_operator_line(session, line).await)?;
     bytes.push(b'\n');
     Ok(bytes)
 }

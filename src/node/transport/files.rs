@@ -20,7 +20,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::{Sleep, sleep};
 
 use super::client_socket::{ClientSocket, ReceiveOutcome};
-use crate::dispatch::files::{FileClient, respond};
+use crate::features::files::{FileClient, respond};
 use crate::shared::Shared;
 
 /// A connection ends if no request comes for this long.
@@ -79,7 +79,7 @@ async fn speak_http(
     mut socket: ClientSocket,
     client: FileClient,
 ) -> io::Result<()> {
-    let max = shared.files.settings().max;
+    let max = shared.files().settings().max;
     let ready = FilesAnswer::Files { max }.encode();
     socket.write_all(ready.as_bytes()).await?;
     let stream = SocketStream::new(socket, STALL_MAX);

@@ -1,7 +1,7 @@
 //! The one judgement of whether a node is fit. Bridges and clients choose their server by it, and nodes share their
 //! jobs by it.
 //!
-//! `src/node/jobs/health/fitness.rs` derives it, without touching the disk, from the nodes in reach and the age of the
+//! `src/node/features/status/jobs/fitness.rs` derives it, without touching the disk, from the nodes in reach and the age of the
 //! writer's transaction. Everybody moves only to a server that has stayed strictly fitter for a while, which prevents
 //! flapping. After a move, clients send again what only one node had (`src/client/machine/unreplicated.rs`).
 

@@ -4,7 +4,7 @@
 //! `socket` is Socket Mode. `ids` and `messages` give the chat's data Slack's forms. The node decides what
 //! the app may do, as for any session.
 //!
-//! A socket does not translate live frames. They only make it read the node's log again (`src/node/dispatch/bots/`),
+//! A socket does not translate live frames. They only make it read the node's log again (`src/node/features/apps/`),
 //! so a backlog and a failover take the same path. The nodes keep unfinished uploads and the app's confirmations, so
 //! any bridge can continue.
 //!

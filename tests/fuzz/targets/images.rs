@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::Write;
 
 use chat_images::PreviewPart;
-use chat_node::files::location;
+use chat_node::features::files::location;
 use image::ImageFormat;
 
 /// With larger images, a run would spend its time in the libraries' loops over pixels.

@@ -351,7 +351,7 @@ async fn a_webhook_that_has_to_wait_long_is_an_alarm_until_it_is_changed() {
     let later = httpdate::fmt_http_date(SystemTime::now() + Duration::from_secs(3600));
     let header = format!("retry-after: {later}");
     receiver.next().await.answer_with(429, &header).await;
-    let alarms = || chat_node::stats::own_figures(node.node.shared()).alarms;
+    let alarms = || chat_node::features::status::own_figures(node.node.shared()).alarms;
     wait_until("there is an alarm", async || !alarms().is_empty()).await;
     assert_eq!(
         alarms(),

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use chat_node::Tuning;
+use chat_node::features::sign_in::begin_sign_in;
 use chat_protocol::UserName;
 use serde_json::{Value, json};
 use tokio::net::TcpSocket;
@@ -138,7 +139,7 @@ async fn guessing_gets_slower_and_locks_nobody_out() {
     // each.
     let name = UserName::parse("alice").unwrap().key();
     for _ in 0..10 {
-        node.node.shared().begin_sign_in(&name).unwrap();
+        begin_sign_in(node.node.shared(), &name).unwrap();
     }
     let mut thief = node.connect().await;
     let mut accomplice = node.connect().await;

@@ -1,6 +1,7 @@
 //! Tests sign-in codes, invitations and passwords: how long they are valid, and who can sign in with them.
 
 use chat_node::Node;
+use chat_node::features::sign_in::begin_sign_in;
 use chat_protocol::accounts::APP_TOKEN_PREFIX;
 use serde_json::{Value, json};
 
@@ -124,10 +125,10 @@ async fn guessing_stops_neither_a_code_nor_a_new_password() {
     let code =
         accepted(&mut alice, json!({"type": "ticket", "for": "device"})).await["ticket"].clone();
     let name = chat_protocol::UserName::parse("alice").unwrap().key();
-    while node.node.shared().begin_sign_in(&name).is_ok() {}
+    while begin_sign_in(node.node.shared(), &name).is_ok() {}
     let session = sign_in(&mut node.connect().await, json!({"ticket": code})).await;
     assert_eq!(session["user"], "alice", "{session}");
-    while node.node.shared().begin_sign_in(&name).is_ok() {}
+    while begin_sign_in(node.node.shared(), &name).is_ok() {}
     let change = json!({"type": "password", "new": "coffee at nine", "old": PASSWORD});
     accepted(&mut alice, change).await;
     node.stop().await;

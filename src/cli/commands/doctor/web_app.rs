@@ -8,7 +8,7 @@ use bytes::Bytes;
 use chat_client::bridge_stream;
 use chat_client::files::{ByteStream, FileConnection, FilesError};
 use chat_client::query::{self, Route};
-use chat_node::files::FileSettings;
+use chat_node::features::files::FileSettings;
 use chat_protocol::checkup::Checkup;
 use chat_protocol::files::ByteSize;
 use chat_protocol::public_url::PublicUrl;

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 use std::net::SocketAddr;
 
 use chat_common::dial::dialable_address;
+use chat_node::features::team::is_invite_only;
 use chat_node::{Node, TrialControl};
 use chat_protocol::bridge::entrances::EntranceKind;
 use chat_protocol::public_url::PublicUrl;
@@ -54,7 +55,7 @@ impl Started<'_> {
             format!("{chat} tui")
         };
         text += &row("terminal", &format!("{tui}{options}"));
-        let is_open = |node: &Node| !node.shared().is_invite_only();
+        let is_open = |node: &Node| !is_invite_only(node.shared());
         let script = if nodes.iter().all(is_open) {
             format!("df -h | {chat} send{option} --room ops -")
         } else {
@@ -90,7 +91,7 @@ impl Started<'_> {
         if TrialControl::is_running(node) {
             text += &access_notice::of_trial(node, public_url.as_ref()).await;
         }
-        if options.team.is_some() || node.is_invite_only() {
+        if options.team.is_some() || is_invite_only(node) {
             let of_team = access_notice::of_team(node, options, public_url.as_ref()).await;
             let _ = write!(text, "\n{of_team}");
         }

@@ -1,5 +1,5 @@
 //! The table of an account's credentials, and of what ends each. `docs/reference/ACCESS.md` shows it, and
-//! `tests/it/access/table.rs` tries each cell.
+//! `tests/it/sign_in/access/table.rs` tries each cell.
 //!
 //! An occasion has its own change, such as a new password, whose meaning is fixed because stored facts have it.
 //! [`Accounts::endings`] returns further changes for all else that the table ends.

@@ -8,16 +8,15 @@ use serde_json::{from_value, json};
 
 use super::grown_chat::ops;
 use super::small_team::{SmallTeam, uid};
-use crate::accounts::failed_sign_ins::password_change_key;
-use crate::dispatch::{end_everybodys, move_issuer, sign_on};
+use crate::features::sign_in::{self, end_everybodys, move_issuer, password_change_key, sign_on};
 
 impl SmallTeam {
     /// Makes the request as the last of the ten free tries, and returns whether they are used up.
     async fn counts_as_guess(&mut self, key: &NameKey, who: &str, request: &str) -> bool {
-        self.node.shared.end_sign_in(key);
-        (0..9).for_each(|_| self.node.shared.begin_sign_in(key).unwrap());
+        sign_in::end_sign_in(&self.node.shared, key);
+        (0..9).for_each(|_| sign_in::begin_sign_in(&self.node.shared, key).unwrap());
         self.ask(who, request).await;
-        self.node.shared.has_used_free_tries(key)
+        sign_in::has_used_free_tries(&self.node.shared, key)
     }
 }
 

@@ -12,7 +12,7 @@ use serde_json::Value;
 
 use super::grown_chat::{grow, ops};
 use super::{ask, start, user};
-use crate::dispatch::reply_effect;
+use crate::features::threads::reply_effect;
 use crate::session::NodeSession;
 use crate::shared::Shared;
 use crate::store::work_meter::WorkMeter;

@@ -16,10 +16,12 @@ use serde_json::{Value, json};
 
 use super::grown_chat::decide;
 use super::{ask, config, text};
-use crate::dispatch::{handle_at_shell, sign_in};
+use crate::dispatch::incoming::handle_at_shell;
+use crate::features::sign_in::sign_in;
 use crate::online::names::Stay;
-use crate::replicator::{Alone, Engine, EngineError, Later, NodeHandle, Replicator, Typist};
+use crate::replicator::{Engine, EngineError, NodeHandle};
 use crate::session::{Identity, NodeSession, SignIn, VerifiedUser};
+use crate::shared::replicator_trait::{Alone, Later, Replicator, Typist};
 use crate::store::{Committed, WriteReceipt};
 use crate::{Node, Tuning};
 

@@ -15,6 +15,7 @@ use serde_json::{Value, json};
 use super::grown_chat::decide;
 use super::small_team::{SmallTeam, uid};
 use crate::accounts::ALARMS_APP;
+use crate::features::people;
 
 /// The fields that are random, or depend on timing.
 const OMITTED: &str = "re token ticket origin seq nonce node setup since round";
@@ -118,7 +119,7 @@ impl SmallTeam {
         }
         let mut outcome = vec![show(answer)];
         // The node's job would otherwise store these during a later step.
-        self.node.shared.store_stricter_outcomes().await;
+        people::store_stricter_outcomes(&self.node.shared).await;
         let accounts = &self.node.shared.accounts;
         for fact in accounts.look_at_facts(|it| it.all()[before..].to_vec()) {
             let fact = json!(*fact);

@@ -142,7 +142,7 @@ impl Heartbeats {
 
     async fn judge(&mut self, watched: &Watched<'_>, pages: Vec<Urgent>) -> Result<(), Refusal> {
         let shared = Arc::clone(&self.shared);
-        let waits = shared.notifier.waits();
+        let waits = shared.notifications().waits();
         let now = shared.now();
         let period = Duration::from_secs(watched.expected.every_s.into());
         self.seen

@@ -12,7 +12,7 @@
 //! | `heartbeats` | pages when an app has stopped reporting |
 //! | `requests`, `admin` | the handlers of requests, and the forms for administrators |
 //!
-//! The rest of the node uses only this file. `accounts/facts/paging.rs` folds the facts, and `notify` talks to the devices.
+//! The rest of the node uses only this file. `accounts/facts/paging.rs` folds the facts, and `notifications` talks to the devices.
 
 mod admin;
 mod alerts;
@@ -40,13 +40,15 @@ use self::alerts::AlertState;
 pub(crate) use self::on_call::{Roster, empty_groups, hours};
 use self::pages::unpaged::Unpaged;
 pub(crate) use self::requests::button::press_button;
-pub(crate) use self::requests::{acknowledging, listing, messages, monitoring, previous_release};
+use self::requests::{acknowledging, listing, messages, monitoring, previous_release};
 pub(crate) use self::ringing::is_unanswered_reply;
 use self::ringing::pager::Pager;
 use crate::accounts::facts::Urgent;
 use crate::clock::is_future;
-use crate::jobs::supervision::start_job;
+use crate::features::notifications;
+use crate::handler::routes;
 use crate::shared::Shared;
+use crate::shared::supervision::start_job;
 
 /// The handle that [`Shared::paging`] returns.
 #[derive(Clone, Copy)]
@@ -79,7 +81,7 @@ impl PagingState {
     }
 }
 
-pub(crate) fn start_jobs(shared: &Arc<Shared>) {
+pub(super) fn start_jobs(shared: &Arc<Shared>) {
     start_job(shared, "paging", ringing::run);
     start_job(shared, "alerts", alerts::job::run);
     start_job(shared, "on call", on_call::jobs::run);
@@ -168,7 +170,7 @@ impl<'a> Paging<'a> {
     }
 
     pub(crate) fn has_device(&self, uid: &Uid) -> bool {
-        !self.shared.usable_targets(uid).is_empty()
+        !notifications::usable_targets(self.shared, uid).is_empty()
     }
 
     /// Returns when a notification's button was last pressed on the device, unless a wrong clock has dated that ahead.
@@ -185,4 +187,17 @@ impl<'a> Paging<'a> {
         self.tell_paged_person_of_ended_device(uid, id, target)
             .await;
     }
+}
+
+routes! {
+    Urgent => member messages::change,
+    Unreached => member messages::unreached,
+    UrgentMessages => member listing::list,
+    Acknowledge => member acknowledging::acknowledge,
+    Unpageable => member monitoring::unpageable,
+    ReportAlerts => member monitoring::report_alerts,
+    OpenAlerts => member previous_release::open_alerts,
+    RecordAlerts => member previous_release::record_alerts,
+    EndAlerts => member previous_release::end_alerts,
+    Alive => member monitoring::alive,
 }

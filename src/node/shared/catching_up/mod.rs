@@ -26,16 +26,19 @@ use tokio::sync::{Notify, watch};
 use tokio::time::{sleep, timeout};
 
 pub use self::earlier_chat::EarlierChat;
+#[cfg(test)]
+pub(crate) use self::needs::Knowledge;
 pub(crate) use self::needs::Need;
 pub(crate) use self::progress::{Announcement, PeerLink};
+#[cfg(test)]
+pub(crate) use self::progress::{OwnState, Progress};
 use self::readiness::{
     ALONE_WAIT, PeerSearch, PeerState, Readiness, Reason, Surroundings, Verdict, unconfirmed_alarm,
 };
-#[cfg(test)]
-pub(crate) use self::{needs::Knowledge, progress::OwnState, progress::Progress};
 use super::Shared;
 use super::replicator_trait::Replicator;
 use crate::accounts::account_store::{AccountStore, DAMAGED_FACTS};
+use crate::features::team;
 use crate::store::Store;
 use crate::store::provenance::{Content, FolderRecord, Provenance, RestoredFrom};
 
@@ -307,7 +310,7 @@ impl Shared {
                     if !is_own_log && let Some(restore) = &mut lock(&self.catch_up.record).restore {
                         restore.had_survivor = around.has_survivor();
                     }
-                    let Err(refusal) = self.start_team(is_own_log).await else {
+                    let Err(refusal) = team::start_team(self, is_own_log).await else {
                         break;
                     };
                     let why = format!("the node cannot store who may get in: {}", refusal.message);
@@ -364,7 +367,8 @@ impl Shared {
 
     fn let_people_in(&self) {
         if !self.accounts.is_current() {
-            self.progress().hold_jobs(self.notifier.waits().settle);
+            self.progress()
+                .hold_jobs(self.notifications().waits().settle);
         }
         self.accounts.set_current();
     }

@@ -152,7 +152,7 @@ impl Shared {
 
     /// Returns `None` with an engine that is not built in, because it does not pass on what the peers have.
     pub(crate) fn backlog(&self) -> Option<Backlog> {
-        let files = self.files.backlog();
+        let files = self.files().backlog();
         let now = self.started.elapsed();
         let progress = self.compared_progress();
         let as_of = progress.up_to_date_as_of(now);

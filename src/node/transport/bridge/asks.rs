@@ -8,18 +8,15 @@ use std::task::Poll;
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_common::starttls::address_proof;
-use chat_protocol::bridge::asks::AddressProof;
 use chat_protocol::bridge::asks::{
-    Ask, AskLine, ErasedUsers, OPEN_ASKS_MAX, encode_refusal, too_many_asks,
+    AddressProof, Ask, AskLine, ErasedUsers, OPEN_ASKS_MAX, encode_refusal, too_many_asks,
 };
-use chat_protocol::health::{AlarmCount, BridgeReport, ClusterView};
-use chat_protocol::health::{BridgeStatus, Presence};
+use chat_protocol::health::{AlarmCount, BridgeReport, BridgeStatus, ClusterView, Presence};
 use chat_protocol::{ErrorCode, Refusal};
 use tokio::task::JoinHandle;
 
 use super::link::BridgeLink;
-use crate::dispatch;
-use crate::features::paging;
+use crate::features::{paging, sign_in};
 use crate::shared::Shared;
 
 /// The own name of a bridge that is gone may pass to a stranger, so browsers lose it after this many microseconds: a week.
@@ -74,13 +71,13 @@ async fn answer(shared: Arc<Shared>, ask: Ask, is_link_secure: bool) -> Result<S
     match ask {
         Ask::SignOn(mut request) => {
             request.secure &= is_link_secure;
-            Ok(dispatch::sign_on(&shared, &request).await?.encode())
+            Ok(sign_in::sign_on(&shared, &request).await?.encode())
         }
         Ask::SshKey(_) | Ask::Proof { .. } if !is_link_secure => Err(Refusal::new(
             ErrorCode::Forbidden,
             "others could read a token on the way between the bridge and this node",
         )),
-        Ask::SshKey(request) => Ok(dispatch::ssh_key(&shared, &request).await?.encode()),
+        Ask::SshKey(request) => Ok(sign_in::ssh_key(&shared, &request).await?.encode()),
         Ask::Proof { challenge } => {
             let proof = address_proof::prove(&shared.config.secret, &challenge);
             Ok(serde_json::json!(AddressProof { proof }).to_string())

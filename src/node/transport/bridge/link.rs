@@ -5,13 +5,15 @@
 //! from the rooms and no input from the web bridge. Requests that have begun run to their end, because they may hold a
 //! lock or a place among the store's readers.
 
+#[cfg(test)]
+mod tests;
+
 use std::collections::{HashMap, VecDeque};
-use std::future;
-use std::io;
 use std::pin::pin;
 use std::sync::Arc;
 use std::task::Poll;
 use std::time::Duration;
+use std::{future, io};
 
 use chat_common::listen::Counts;
 use chat_protocol::bridge::{BRIDGE_SILENCE_MAX_MS, LINK_LINE_BYTES_MAX, SessionId, ToBridge};
@@ -26,12 +28,12 @@ use super::channels::BridgedChannels;
 use super::handshake::is_private;
 use super::sessions::BridgedSession;
 use super::wake_queue::WakeQueue;
+use crate::features::status;
 use crate::monitoring::linked_bridges::LinkedBridge;
 use crate::rooms::{ChannelKey, Drained, SubscriptionId, Subscriptions};
 use crate::session::{Answer, StatsEvery};
 use crate::shared::Shared;
 use crate::shared::replicator_trait::Later;
-use crate::stats;
 use crate::transport::client_socket::{ClientSocket, ReceiveOutcome};
 use crate::transport::output::Output;
 use crate::transport::replay::{LogReplay, ReplayPage};
@@ -320,7 +322,7 @@ impl BridgeLink {
     /// knows the cluster's secret. A new request replaces an earlier one that has no response yet.
     pub(super) fn request_figures(&mut self, number: u32) {
         let shared = Arc::clone(&self.shared);
-        let asking = async move { stats::in_full(&shared, Some("*")).await };
+        let asking = async move { status::in_full(&shared, Some("*")).await };
         self.pending_figures = Some((number, Box::pin(asking)));
     }
 
@@ -422,6 +424,3 @@ async fn next_page(replays: &mut [LogReplay], has_room: bool) -> (usize, ReplayP
     })
     .await
 }
-
-#[cfg(test)]
-mod tests;

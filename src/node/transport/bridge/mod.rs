@@ -25,6 +25,7 @@ use std::sync::Arc;
 use chat_protocol::bridge::BridgeHello;
 
 use super::client_socket::ClientSocket;
+use crate::features::team;
 use crate::shared::Shared;
 
 /// Serves a connection whose first line was a web bridge's `hello`, until either side ends it or the node
@@ -38,7 +39,7 @@ pub async fn serve(shared: Arc<Shared>, mut socket: ClientSocket, hello: BridgeH
     let from = from.unwrap_or_else(|_| "an address that is gone".to_owned());
     match handshake::authenticate(&shared, &mut socket, &hello).await {
         Ok(input) => {
-            shared.note_exposure(hello.exposure);
+            team::note_exposure(&shared, hello.exposure);
             link::run(shared, socket, input, &hello.name).await;
         }
         Err(error) => {

@@ -9,7 +9,7 @@ use tokio::time::Instant;
 
 use super::channels::link_position;
 use super::link::BridgeLink;
-use crate::dispatch;
+use crate::features::sign_in;
 use crate::rooms::{Cursor, Reach, SubscriptionId, SubscriptionStart};
 use crate::session::{Answer, Effect};
 use crate::transport::replay::LogReplay;
@@ -59,7 +59,7 @@ impl BridgeLink {
             }
             Effect::SignIn(sign_in) => {
                 if let Some(bridged) = self.sessions.get_mut(&id) {
-                    let answer = dispatch::sign_in(&mut bridged.session, *sign_in);
+                    let answer = sign_in::sign_in(&mut bridged.session, *sign_in);
                     self.send_response(id, answer);
                 }
             }

@@ -11,7 +11,7 @@ use chat_protocol::{RoomName, RoomRef, ServerFrame, VersionVector};
 use super::channels::{AheadSessions, link_position};
 use super::link::BridgeLink;
 use super::sessions::Resumption;
-use crate::dispatch;
+use crate::features::{rooms, sign_in};
 use crate::rooms::{ChannelKey, SubscriptionId};
 use crate::transport::replay::ReplayPage;
 
@@ -47,7 +47,7 @@ impl BridgeLink {
                 self.send_frame(*id, &expelled);
                 continue;
             };
-            let Some(entry) = dispatch::resume(&self.shared, user, &room, channel) else {
+            let Some(entry) = rooms::resume(&self.shared, user, &room, channel) else {
                 continue;
             };
             let (slot, new) = match self.subscriptions.slot(&entry.channel.key) {
@@ -183,7 +183,7 @@ impl BridgeLink {
         }
         if moved && let ChannelKey::Personal(uid) = &heard.key {
             // The replay has skipped the warning that the sessions got when they opened here.
-            self.shared.warn_of_sign_on_limit(uid);
+            sign_in::warn_of_sign_on_limit(&self.shared, uid);
         }
         if moved
             && let Some(room) = heard.key.room()

@@ -19,6 +19,7 @@ use super::link::BridgeLink;
 use super::wake_queue::WakeHandle;
 use crate::accounts::facts::SignedOut;
 use crate::dispatch;
+use crate::features::{rooms, team};
 use crate::session::{Answer, AnswerQueue, Effect, LostRoom, NodeSession, too_many_connections};
 
 /// Maximum frames of one session that wait to be handled. A correct bridge never reaches this limit, because it stops
@@ -71,7 +72,7 @@ impl BridgeLink {
             Some(ToNode::ResumeDirect { id, held }) => self.resume_direct(id, held),
             Some(ToNode::Gone { id }) => self.close_session(id, LeaveReason::Quit),
             Some(ToNode::Ping { number }) => {
-                let closed = self.shared.announced_access() == Access::Closed;
+                let closed = team::announced_access(&self.shared) == Access::Closed;
                 ToBridge::Pong { number, closed }.write(self.output.buffer());
             }
             Some(ToNode::Figures { number }) => self.request_figures(number),
@@ -82,7 +83,7 @@ impl BridgeLink {
             Some(ToNode::PublicUrl { url, .. }) => match url.parse::<PublicUrl>() {
                 Ok(url) => {
                     if !url.is_local() {
-                        self.shared.set_reachable();
+                        team::set_reachable(&self.shared);
                     }
                     self.bridge.set_public_url(url);
                     // The other nodes learn the web app's URL from this node's next heartbeat. This call makes the
@@ -170,7 +171,7 @@ impl BridgeLink {
             .get(&id)
             .and_then(|bridged| bridged.session.user());
         if let (Some(user), Some(room)) = (user, lost.channel.room()) {
-            dispatch::leave_room(&self.shared, user, room);
+            rooms::leave_room(&self.shared, user, room);
         }
         let answer = Answer::frame(lost.frame).and(Effect::Leave(lost.channel));
         self.send_response(id, answer);

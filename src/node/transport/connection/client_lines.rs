@@ -10,6 +10,7 @@ use jiff::tz::TimeZone;
 
 use super::{Connection, ConnectionPhase, Handover, Mode};
 use crate::dispatch;
+use crate::features::team;
 use crate::shared::Shared;
 use crate::transport::text_mode::TextMode;
 
@@ -119,12 +120,12 @@ impl Mode {
         if line.trim_start().starts_with('{') {
             return Mode::Json;
         }
-        let team = shared.team_info(Some(Rank::Administrator));
+        let team = team::team_info(shared, Some(Rank::Administrator));
         let mode = TextMode::new(TimeZone::system(), shared.now());
         let accounts = Arc::clone(shared);
         let mode = mode
             .with_external_check(move |uid| accounts.access().is_external(uid))
-            .with_access(shared.announced_access(), team);
+            .with_access(team::announced_access(shared), team);
         Mode::Text(Box::new(mode))
     }
 

@@ -12,6 +12,7 @@ use tokio::time::Instant;
 
 use super::{Connection, ConnectionPhase, Mode};
 use crate::dispatch;
+use crate::features::status;
 use crate::session::Answer;
 
 /// How often a client that has sent `keep_alive` gets a `pong` while it waits for an answer. Clients allow three seconds
@@ -103,9 +104,7 @@ impl Connection {
             text.show_rested_edits(now.into_std(), self.output.buffer());
         }
         if self.pong_at.take_if(|at| *at <= now).is_some() {
-            self.send_response(Answer::frame(ServerFrame::Pong(dispatch::pong(
-                &self.shared,
-            ))));
+            self.send_response(Answer::frame(ServerFrame::Pong(status::pong(&self.shared))));
         }
         let is_keeping_up = self.responses.has_room() && self.has_capacity();
         if let Some((every, at)) = &mut self.repeated_stats

@@ -5,7 +5,7 @@ use futures_util::FutureExt;
 use tokio::time::Instant;
 
 use super::{Connection, ConnectionPhase, OUTPUT_BYTES_HIGH};
-use crate::dispatch;
+use crate::features::sign_in;
 use crate::rooms::{ChannelKey, Drained, RingLine};
 use crate::session::{Answer, Effect};
 use crate::transport::output::Output;
@@ -143,7 +143,7 @@ impl Connection {
                 });
             }
             Effect::SignIn(sign_in) => {
-                let answer = dispatch::sign_in(&mut self.session, *sign_in);
+                let answer = sign_in::sign_in(&mut self.session, *sign_in);
                 self.send_response(answer);
             }
             Effect::Close => self.phase = ConnectionPhase::Closing,

@@ -1,13 +1,15 @@
 //! The connection's event loop: does all work that is ready, then waits for the next event.
 
+#[cfg(test)]
+mod tests;
+
 use std::future::{self, poll_fn};
 use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::task::Poll;
 
-use chat_protocol::limits::LINE_BYTES_MAX;
-use chat_protocol::limits::{Limits, PROTOCOL_VERSION};
+use chat_protocol::limits::{LINE_BYTES_MAX, Limits, PROTOCOL_VERSION};
 use chat_protocol::server::{CloseReason, Connect};
 use tokio::net::TcpStream;
 use tokio::time::{sleep_until, timeout};
@@ -18,6 +20,7 @@ use super::input::InputBuffer;
 use super::{Connection, ConnectionPhase, Mode, OUTPUT_BYTES_HIGH};
 use crate::accounts::facts::SignedOut;
 use crate::dispatch;
+use crate::features::{rooms, team};
 use crate::rooms::{Drained, Subscriptions};
 use crate::session::{Answer, AnswerQueue, Effect, LostRoom, NodeSession};
 use crate::shared::{SERVER, Shared};
@@ -53,7 +56,7 @@ enum Round {
 
 /// Returns the `connect` frame, without what depends on the connection.
 fn greeting(shared: &Shared) -> Connect {
-    let access = shared.announced_access();
+    let access = team::announced_access(shared);
     Connect {
         protocol: PROTOCOL_VERSION,
         server: SERVER.to_owned(),
@@ -390,7 +393,7 @@ impl Connection {
     /// output.
     fn leave_lost_room(&mut self, lost: LostRoom) {
         if let (Some(user), Some(room)) = (self.session.user(), lost.channel.room()) {
-            dispatch::leave_room(&self.shared, user, room);
+            rooms::leave_room(&self.shared, user, room);
         }
         let encrypted = self.socket.encrypted();
         match (&self.mode, lost.channel.room_label()) {
@@ -424,6 +427,3 @@ async fn next_page(replaying: &mut Option<LogReplay>, has_room: bool) -> ReplayP
         None => future::pending().await,
     }
 }
-
-#[cfg(test)]
-mod tests;

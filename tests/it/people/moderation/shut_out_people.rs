@@ -1,5 +1,6 @@
 //! Tests what follows when a person cannot get in: for their private rooms, for messages to them, and after a reset.
 
+use chat_node::features::sign_in::begin_sign_in;
 use chat_protocol::UserName;
 use serde_json::{Value, json};
 
@@ -112,7 +113,7 @@ async fn a_reset_ends_the_wait_for_wrong_passwords_on_every_node() {
     )
     .await;
     let name = UserName::parse("lena").unwrap().key();
-    while two.node.shared().begin_sign_in(&name).is_ok() {}
+    while begin_sign_in(two.node.shared(), &name).is_ok() {}
     let code = at_shell(
         &data,
         json!({"type": "ticket", "for": "password", "user": "lena"}),
@@ -124,7 +125,7 @@ async fn a_reset_ends_the_wait_for_wrong_passwords_on_every_node() {
         "session"
     );
     wait_until("two tries in a row need no wait", async || {
-        (0..2).all(|_| two.node.shared().begin_sign_in(&name).is_ok())
+        (0..2).all(|_| begin_sign_in(two.node.shared(), &name).is_ok())
     })
     .await;
     one.stop().await;

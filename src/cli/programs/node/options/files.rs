@@ -1,6 +1,6 @@
 //! The limits for files, which `chat-node` and `chat up` share.
 
-use chat_node::files::FileSettings;
+use chat_node::features::files::FileSettings;
 use chat_protocol::files::ByteSize;
 use clap::Args;
 

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use chat_common::outbound::parse_network;
 use chat_common::timers::{Timer, Timers};
-use chat_node::notify::{MailOptions, MailServer, NotifyOptions, Waits};
+use chat_node::features::notifications::{MailOptions, MailServer, NotifyOptions, Waits};
 use clap::Args;
 use ipnet::IpNet;
 use lettre::message::Mailbox;

@@ -4,14 +4,13 @@ use chat_protocol::fact::Change;
 use chat_protocol::fact::on_call::Expectation;
 use chat_protocol::{RoomKey, Uid, UserName};
 
+use super::fields::{duration_text, parse_seconds};
 use crate::accounts::ALARMS_APP;
-use crate::dispatch::accounts::wait_for_confirmations;
-use crate::dispatch::admin::changes::apps::existing;
-use crate::dispatch::admin::changes::{Attempt, Outcome, report, unchanged, unconfirmed_line};
-use crate::dispatch::admin::invalid;
-use crate::dispatch::apps::find_app;
-use crate::dispatch::groups::{MEMBERS_MAX, device_warnings};
-use crate::features::paging::admin::fields::{duration_text, parse_seconds};
+use crate::features::apps::admin::existing;
+use crate::features::apps::find_app;
+use crate::features::groups::{MEMBERS_MAX, device_warnings};
+use crate::handler::admin::{Attempt, Outcome, invalid, report, unchanged, unconfirmed_line};
+use crate::handler::wait_for_confirmations;
 
 pub(crate) async fn expect(
     attempt: &Attempt<'_>,

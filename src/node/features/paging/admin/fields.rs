@@ -9,9 +9,9 @@ use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 
-use crate::dispatch::admin::lists::find_group;
-use crate::dispatch::admin::{Admin, invalid};
+use crate::features::groups::admin::find_group;
 use crate::features::paging::on_call::{Roster, Schedule, hours};
+use crate::handler::admin::{Admin, invalid};
 
 pub(crate) const DAY_S: u32 = 86_400;
 pub(crate) const DAYS_DEFAULT: u32 = 7;

@@ -6,9 +6,9 @@ use chat_protocol::health::units::duration;
 use chat_protocol::register::Register;
 use chat_protocol::{Refusal, Uid};
 
-use crate::dispatch::admin::Admin;
-use crate::features::paging::admin::fields::duration_text;
+use super::fields::duration_text;
 use crate::features::paging::on_call::silent_since;
+use crate::handler::admin::Admin;
 
 /// Returns `None` if no heartbeat has come and none is expected.
 pub(crate) async fn describe(admin: &Admin<'_>, app: &Uid) -> Result<Option<Cell>, Refusal> {

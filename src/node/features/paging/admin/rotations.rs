@@ -14,17 +14,16 @@ use chat_protocol::{ErrorCode, Refusal, Ts, Uid, UserName};
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 
-use crate::dispatch::accounts::{find_person, wait_for_confirmations};
-use crate::dispatch::admin::Admin;
-use crate::dispatch::admin::changes::{Attempt, Outcome, report, unchanged, unconfirmed_line};
-use crate::dispatch::admin::invalid;
-use crate::dispatch::admin::lists::find_group;
-use crate::dispatch::groups::{MEMBERS_MAX, check_new, device_warnings};
-use crate::dispatch::team::find_recipient;
-use crate::features::paging::admin::fields::{
+use super::fields::{
     DAY_S, DAYS_DEFAULT, ESCALATE_DEFAULT_S, Rotating, parse_moment, parse_seconds, parse_zone,
 };
+use crate::features::groups::admin::find_group;
+use crate::features::groups::{self, MEMBERS_MAX, check_new_group, device_warnings};
 use crate::features::paging::on_call::{Basis, Duty, Roster, Schedule, continue_from};
+use crate::handler::admin::{
+    Admin, Attempt, Outcome, invalid, report, unchanged, unconfirmed_line,
+};
+use crate::handler::{find_person, find_recipient, wait_for_confirmations};
 
 /// Maximum length of a shift or a cover.
 const DAYS_MAX: u32 = 366;
@@ -57,7 +56,12 @@ pub(crate) async fn rotate(
         ),
         Err(_) => {
             let name = UserName::parse(name.trim().trim_start_matches('@'))?.to_string();
-            check_new(shared, &name, false, shared.groups().groups.len())?;
+            check_new_group(
+                shared,
+                &name,
+                false,
+                groups::groups_frame(shared).groups.len(),
+            )?;
             (name, Vec::new())
         }
     };

@@ -6,10 +6,10 @@ use chat_protocol::time_units::DAY_US;
 use chat_protocol::zones::zone_name;
 use chat_protocol::{Refusal, Ts, Uid};
 
-use crate::dispatch::admin::filter::Query;
-use crate::dispatch::admin::{Admin, invalid};
-use crate::features::paging::admin::fields::{Rotating, parse_moment, parse_zone};
+use super::fields::{Rotating, parse_moment, parse_zone};
+use crate::features::groups;
 use crate::features::paging::on_call::{Basis, Duty, NEVER, Reach};
+use crate::handler::admin::{Admin, Query, invalid};
 
 /// New columns go last, because scripts read the earlier ones by their position.
 const COLUMNS: &[(&str, &str)] = &[
@@ -31,9 +31,7 @@ pub(crate) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal
     let mut rows = Vec::new();
     let now = admin.shared.now();
     let all = Vec::from_iter(
-        admin
-            .shared
-            .groups()
+        groups::groups_frame(admin.shared)
             .groups
             .iter()
             .filter_map(|group| admin.find_rotating(&group.name).ok()),

@@ -13,12 +13,12 @@ use futures_util::future::{join, join_all};
 use super::decide::{Changes, PageChange, PostChange, Reported, decide};
 use super::stored::Stored;
 use crate::accounts::facts::AppAccount;
-use crate::dispatch::accounts::wait_for_confirmations;
-use crate::dispatch::writes::new_nonce;
+use crate::features::apps;
 use crate::features::paging::Paging;
 use crate::features::paging::pages::beginning::NewPage;
 use crate::features::paging::pages::forgotten_alerts;
 use crate::features::paging::pages::unpaged::Waiting;
+use crate::handler::{new_nonce, wait_for_confirmations};
 use crate::online::presence::SessionId;
 use crate::shared::Shared;
 use crate::store::{NewEvent, Reader, StoreError, WriteReceipt};
@@ -56,7 +56,7 @@ impl GroupOfApp<'_> {
         let refusal = shared
             .access()
             .check_may_write(self.app, &self.group.room)
-            .and_then(|()| shared.check_app_rate(self.app))
+            .and_then(|()| apps::check_app_rate(shared, self.app))
             .err();
         let changes = self.decide(Some((report, bots)), refusal.is_some()).await?;
         match &refusal {
@@ -126,7 +126,7 @@ impl GroupOfApp<'_> {
                 .any(|post| matches!(post, PostChange::Send { .. }))
         {
             let write = (session, self.id(&new_nonce()));
-            lock(&self.shared.app_limits).count(self.app, write, self.shared.steady());
+            apps::count_app_write(self.shared, self.app, write);
         }
     }
 

@@ -39,7 +39,7 @@ pub(in crate::features::paging) async fn run(shared: Arc<Shared>) {
         }
         let turns = shared
             .job_order()
-            .turns(Order::ByName, shared.notifier.waits().turn);
+            .turns(Order::ByName, shared.notifications().waits().turn);
         let due = turns.map(|turns| lock(&state.agenda).take_due(turns.delay, now));
         for (since, group) in due.unwrap_or_default() {
             if let Err(error) = look_at(&shared, &group, since).await {

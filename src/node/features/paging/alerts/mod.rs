@@ -36,7 +36,7 @@ pub(super) use self::applying::GroupOfApp;
 use self::parts::Parts;
 pub(super) use self::stored::open_firings;
 use super::Paging;
-use crate::apps::RateLimits;
+use crate::features::apps::RateLimits;
 use crate::job_order::after;
 
 /// Groups share this many locks, by their keys.
@@ -85,7 +85,10 @@ impl Paging<'_> {
     /// Lets the job try again after a pause. `since` is the steady time from which the group has been waiting.
     fn look_again(&self, group: &AlertGroup, since: Ts) {
         let alerts = &self.state.alerts;
-        let due = after(self.shared.steady(), self.shared.notifier.waits().retry);
+        let due = after(
+            self.shared.steady(),
+            self.shared.notifications().waits().retry,
+        );
         lock(&alerts.agenda).note(group.clone(), since, due);
         alerts.agenda_changed.notify_one();
     }

@@ -147,8 +147,8 @@ impl Source for Stored<'_> {
         if !urgent.is_resolved()
             && let Some(state) = self.paging.urgent_state(self.reader, urgent)?
         {
-            let first_hour_is_over =
-                shared.now() >= end_of_first_hour(state.urgent.since, shared.notifier.waits());
+            let first_hour_is_over = shared.now()
+                >= end_of_first_hour(state.urgent.since, shared.notifications().waits());
             page.has_stopped = !state.urgent.cause.rings_on
                 && first_hour_is_over
                 && state.acknowledged_by.is_none();

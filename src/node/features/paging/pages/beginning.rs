@@ -12,6 +12,7 @@ use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid};
 use super::Addressees;
 use crate::accounts::facts::Urgent;
 use crate::features::paging::Paging;
+use crate::features::rooms;
 use crate::job_order::after;
 use crate::store::{Reader, StoreError};
 
@@ -88,7 +89,7 @@ impl Paging<'_> {
         author: &Uid,
         text: &str,
     ) -> Addressees {
-        match self.shared.conversation_people(room, author) {
+        match rooms::conversation_people(self.shared, room, author) {
             Some(others) => Addressees {
                 people: others.into_iter().map(|other| other.uid).collect(),
                 groups: Vec::new(),

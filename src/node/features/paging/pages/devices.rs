@@ -5,6 +5,7 @@ use chat_protocol::requests::UrgentAlert;
 use chat_protocol::time_units::{DAY_US, HOUR_US};
 use chat_protocol::{Refusal, RoomKey, Ts, Uid};
 
+use crate::features::notifications;
 use crate::features::paging::Paging;
 use crate::features::paging::on_call::{NEVER, Reach};
 
@@ -54,7 +55,7 @@ impl Paging<'_> {
 
     /// Returns the newest confirmation of the devices that the person still has.
     pub(in crate::features::paging) fn last_confirmation(&self, uid: &Uid) -> Option<Ts> {
-        let targets = self.shared.usable_targets(uid).into_iter();
+        let targets = notifications::usable_targets(self.shared, uid).into_iter();
         targets
             .filter_map(|(id, _)| self.confirmed_at(uid, &id))
             .max()
@@ -63,11 +64,11 @@ impl Paging<'_> {
     /// Returns whether the person should test a device for a shift that begins at this time, and can.
     pub(in crate::features::paging) fn needs_test(&self, uid: &Uid, shift_begins: Ts) -> bool {
         let is_recent = |at: Ts| shift_begins.0 - at.0 <= CONFIRMATION_LASTS_US;
-        let targets = self.shared.usable_targets(uid);
+        let targets = notifications::usable_targets(self.shared, uid);
         !self.last_confirmation(uid).is_some_and(is_recent)
             && targets
                 .iter()
-                .any(|(_, target)| self.shared.can_be_confirmed(target))
+                .any(|(_, target)| notifications::can_be_confirmed(self.shared, target))
     }
 
     /// Tells a person whom a group's pages may reach. Call it before the device is removed.
@@ -80,9 +81,7 @@ impl Paging<'_> {
         let Some(group) = self.paged_group_of(uid) else {
             return;
         };
-        let consequence = if self
-            .shared
-            .usable_targets(uid)
+        let consequence = if notifications::usable_targets(self.shared, uid)
             .iter()
             .any(|(other, _)| other != id)
         {

@@ -14,7 +14,7 @@ const REMIND_AFTER_ROUNDS: u32 = 4 * URGENT_ROUNDS;
 
 pub(crate) async fn remind(shared: &Arc<Shared>, urgent: Urgent) -> Result<(), Refusal> {
     let pause_us =
-        ((shared.notifier.waits().urgent * REMIND_AFTER_ROUNDS).as_micros() as i64).max(1);
+        ((shared.notifications().waits().urgent * REMIND_AFTER_ROUNDS).as_micros() as i64).max(1);
     let id = urgent.id.clone();
     let now = shared.now();
     if urgent.is_resolved() || now.0 - urgent.since.0 < pause_us {

@@ -24,7 +24,7 @@ impl Paging<'_> {
         to: &Addressees,
     ) -> Option<i64> {
         let now = self.shared.now();
-        let waits = self.shared.notifier.waits();
+        let waits = self.shared.notifications().waits();
         let earliest = self.shared.clock.earliest_date(DAY_US);
         let mut earlier = self.shared.accounts.look(|accounts| {
             let own = accounts.urgent.of_author(app);
@@ -56,7 +56,7 @@ impl Paging<'_> {
         earlier: Vec<Urgent>,
         now: Ts,
     ) -> Result<Option<Ts>, StoreError> {
-        let waits = self.shared.notifier.waits();
+        let waits = self.shared.notifications().waits();
         let mut answered_after = Ts(0);
         let mut open = Vec::new();
         for page in earlier {

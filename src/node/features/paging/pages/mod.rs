@@ -18,9 +18,10 @@ use chat_protocol::{RoomKey, Uid};
 
 pub(crate) use self::responders::{Addressees, Responders};
 use super::Paging;
+use super::ringing::rhythm::round_at;
 use crate::accounts::ALARMS_APP;
 use crate::accounts::facts::Urgent;
-use crate::features::paging::ringing::rhythm::round_at;
+use crate::features::{mentions, notifications};
 use crate::store::{Reader, StoreError};
 
 /// An unreadable message pages with this text, because its fact says who is needed, and where.
@@ -118,7 +119,7 @@ impl Paging<'_> {
         let acknowledged_by = stored.or(heard.acknowledged_by);
         let round = round_at(
             urgent.since,
-            self.shared.notifier.waits(),
+            self.shared.notifications().waits(),
             self.shared.now(),
         );
         let is_deleted = text.is_none();
@@ -233,9 +234,10 @@ impl Paging<'_> {
 
     fn alert_by_settings(&self, uid: &Uid, author: &Uid, room: &RoomKey) -> UrgentAlert {
         let settings = self.shared.accounts.look(|accounts| accounts.settings(uid));
-        if uid == author || !self.shared.can_be_notified(uid, room) {
+        if uid == author || !mentions::can_be_notified(self.shared, uid, room) {
             UrgentAlert::None
-        } else if settings.forbids_urgent_when_quiet && self.shared.undisturbed_until(uid).is_some()
+        } else if settings.forbids_urgent_when_quiet
+            && notifications::undisturbed_until(self.shared, uid).is_some()
         {
             UrgentAlert::Show
         } else {

@@ -11,6 +11,7 @@ use chat_protocol::{MessageId, RoomKey, Ts, Uid};
 use crate::accounts::facts::Urgent;
 use crate::features::paging::Paging;
 use crate::features::paging::on_call::{NEVER, Reach};
+use crate::features::{mentions, notifications};
 
 /// The groups and the single people that a message names.
 #[derive(Default)]
@@ -48,7 +49,9 @@ impl Paging<'_> {
                 .accounts
                 .look(|accounts| accounts.groups.members_at(&name, NEVER).is_empty())
             {
-                found.people.extend(self.shared.user_named(&name));
+                found
+                    .people
+                    .extend(mentions::user_named(self.shared, &name));
             } else {
                 found.groups.push(fold_name(&name));
             }
@@ -72,7 +75,7 @@ impl Paging<'_> {
         }
         people
             .into_iter()
-            .filter(|uid| uid != author && self.shared.can_be_notified(uid, room))
+            .filter(|uid| uid != author && mentions::can_be_notified(self.shared, uid, room))
             .collect()
     }
 
@@ -134,7 +137,10 @@ impl Paging<'_> {
         };
         added.sort_by_key(|(_, from)| *from);
         for (uid, from) in added {
-            if uid != author && !responders.pages(&uid) && self.shared.can_be_notified(&uid, room) {
+            if uid != author
+                && !responders.pages(&uid)
+                && mentions::can_be_notified(self.shared, &uid, room)
+            {
                 responders.paged.push((uid, from));
             }
         }
@@ -150,8 +156,7 @@ impl Paging<'_> {
         page: Option<&MessageId>,
     ) -> Reach {
         let devices = Vec::from_iter(
-            self.shared
-                .usable_targets(uid)
+            notifications::usable_targets(self.shared, uid)
                 .into_iter()
                 .map(|(id, _)| id),
         );

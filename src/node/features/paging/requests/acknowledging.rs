@@ -13,7 +13,7 @@ use futures_util::future::join_all;
 use super::listing::answer;
 use super::messages::react;
 use crate::accounts::facts::Urgent;
-use crate::dispatch::{RequestContext, RequestError};
+use crate::handler::{RequestContext, RequestError};
 use crate::shared::Shared;
 
 pub(crate) async fn acknowledge(
@@ -141,7 +141,7 @@ async fn store_acknowledgement(
 }
 
 async fn keep_trying(shared: Arc<Shared>, uid: Uid, urgent: Urgent) {
-    let mut backoff = Backoff::new(shared.notifier.waits().retry);
+    let mut backoff = Backoff::new(shared.notifications().waits().retry);
     while react(&shared, &uid, &urgent.room, &urgent.id, ACKNOWLEDGED, true)
         .await
         .is_err_and(|refusal| refusal.code.is_passing())

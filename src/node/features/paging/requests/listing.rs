@@ -7,9 +7,9 @@ use chat_protocol::requests::Urgency;
 use chat_protocol::{answer, request};
 
 use crate::accounts::facts::Urgent;
-use crate::dispatch::{RequestContext, RequestError};
 use crate::features::paging::pages::beginning::APP_OPEN_MAX;
 use crate::features::paging::pages::{LISTED_MAX, UrgentState};
+use crate::handler::{RequestContext, RequestError};
 
 /// Maximum messages in one answer. The first has more than [`LISTED_MAX`] only if they wait for the user.
 const ANSWER_MAX: usize = APP_OPEN_MAX;

@@ -6,12 +6,13 @@ use chat_protocol::requests::URGENT_SIGN;
 use chat_protocol::{Body, ErrorCode, MessageId, Refusal, RoomKey, Uid, UserName, answer, request};
 
 use super::listing::answer;
-use crate::dispatch::accounts::wait_for_confirmations;
-use crate::dispatch::message_links::{readable_message, visible_message};
-use crate::dispatch::writes::new_nonce;
-use crate::dispatch::{RequestContext, RequestError};
+use crate::features::mentions;
 use crate::features::paging::pages::beginning::NewPage;
 use crate::features::paging::pages::{Addressees, forgotten_alerts};
+use crate::handler::{
+    RequestContext, RequestError, new_nonce, readable_message, visible_message,
+    wait_for_confirmations,
+};
 use crate::shared::Shared;
 use crate::store::NewEvent;
 
@@ -112,7 +113,7 @@ pub(crate) async fn unreached(
         .addressees_of(&room, author, message.text.as_deref().unwrap_or_default());
     people.retain(|uid| {
         uid != author
-            && shared.can_be_notified(uid, &room)
+            && mentions::can_be_notified(shared, uid, &room)
             && !shared.paging().can_ring(uid, author, &room)
     });
     groups.retain(|group| !shared.paging().can_ring_group(group, author, &room));

@@ -13,9 +13,9 @@ use tokio::task::spawn_blocking;
 
 use super::messages::forbidden;
 use crate::clock::AGREEMENT_US;
-use crate::dispatch::{RequestContext, RequestError};
 use crate::features::paging::alerts::GroupOfApp;
 use crate::features::paging::pages::beginning::PEOPLE_MAX;
+use crate::handler::{RequestContext, RequestError};
 
 /// Maximum alerts in a report. A bridge reads no more, and counts the others as left out.
 const ALERTS_MAX: usize = 40_000;

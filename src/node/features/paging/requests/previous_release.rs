@@ -1,7 +1,6 @@
 //! The requests with which a bridge of the previous release decides about alerts itself. They read and write the same
 //! records as reports do, without a URL and a time.
 
-use chat_common::lock::lock;
 use chat_protocol::cutting::cut_to_one_message;
 use chat_protocol::register::alerts::AlertGroup;
 use chat_protocol::requests::{AlertKey, AlertMessage, Firing, RECORDED_ALERTS_MAX, Urgency};
@@ -11,8 +10,9 @@ use chat_protocol::{
 
 use super::messages;
 use super::monitoring::check_is_app;
-use crate::dispatch::{RequestContext, RequestError};
+use crate::features::apps;
 use crate::features::paging::alerts::open_firings;
+use crate::handler::{RequestContext, RequestError};
 use crate::store::{NewEvent, Reader, StoreError};
 
 /// Maximum alerts in `open_alerts`, the newest. They fit into a frame, and are more than a report can list.
@@ -177,11 +177,10 @@ fn count_write(context: &RequestContext, message: &Nonce) -> Result<(), Refusal>
     let shared = &context.shared;
     let user = &context.user;
     let id = MessageId::new(&user.uid, message);
-    let now = shared.steady();
     let write = (user.session, id);
-    if !lock(&shared.app_limits).is_counted(&user.uid, &write, now) {
-        shared.check_app_rate(&user.uid)?;
+    if !apps::is_app_write_counted(shared, &user.uid, &write) {
+        apps::check_app_rate(shared, &user.uid)?;
     }
-    lock(&shared.app_limits).count(&user.uid, write, now);
+    apps::count_app_write(shared, &user.uid, write);
     Ok(())
 }

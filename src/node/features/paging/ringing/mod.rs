@@ -29,12 +29,11 @@ use self::rhythm::end_of_first_hour;
 use self::rounds::Rounds;
 pub(crate) use self::unanswered::is_unanswered_reply;
 use self::watchlist::Watchlist;
+use super::on_call::NEVER;
+use super::pages::{LISTED_MAX, UrgentState};
 use crate::accounts::facts::Urgent;
-use crate::features::paging::on_call::NEVER;
-use crate::features::paging::pages::{LISTED_MAX, UrgentState};
+use crate::features::notifications::{Slots, Waits};
 use crate::job_order::{JobOrder, Order, after};
-use crate::jobs::notifying::slots::Slots;
-use crate::notify::Waits;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 use crate::store::StoreError;
@@ -89,7 +88,7 @@ struct Told {
 /// Never returns.
 pub(super) async fn run(shared: Arc<Shared>) {
     shared.accounts.current().await;
-    let waits = shared.notifier.waits();
+    let waits = shared.notifications().waits();
     let mut ringing = Ringing {
         job_order: JobOrder::new(&shared.config.name, waits.settle, shared.now()),
         rounds: Rounds {
@@ -124,7 +123,7 @@ pub(super) async fn run(shared: Arc<Shared>) {
 impl Ringing {
     async fn look(&mut self) -> Result<(), StoreError> {
         let shared = Arc::clone(&self.shared);
-        let waits = shared.notifier.waits();
+        let waits = shared.notifications().waits();
         let now = shared.now();
         let was_caught_up = shared.is_up_to_date(Need::CaughtUp);
         let candidates = shared.candidates();
@@ -205,7 +204,7 @@ impl Ringing {
         let Some(notes) = self.watchlist.notes(&page.id) else {
             return;
         };
-        let waits = self.shared.notifier.waits();
+        let waits = self.shared.notifications().waits();
         let has_turn = |due| is_caught_up && self.job_order.has_turn(due, waits.turn, now);
         let is_open = state.state == Urgency::Open;
         let hour_ends = end_of_first_hour(state.urgent.since, waits);
@@ -240,7 +239,7 @@ impl Ringing {
         let until = if page.is_resolved() {
             NEVER
         } else {
-            after(shared.steady(), shared.notifier.waits().urgent)
+            after(shared.steady(), shared.notifications().waits().urgent)
         };
         self.watchlist.rest(&page.id, until);
         if ending::may_be_over(shared, &page, state)
@@ -284,7 +283,7 @@ impl Notes {
 
 /// Tries until the chore's result is stored, or cannot be.
 async fn keep_trying(shared: Arc<Shared>, chore: Chore, page: Urgent) {
-    let mut backoff = Backoff::new(shared.notifier.waits().retry);
+    let mut backoff = Backoff::new(shared.notifications().waits().retry);
     while let Err(error) = try_chore(&shared, chore, &page).await {
         if shared.store.is_damage(&error) {
             return tracing::warn!(%error, "cannot store the progress of a page");

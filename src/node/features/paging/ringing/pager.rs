@@ -24,8 +24,8 @@ use chat_protocol::{MessageId, Ts, Uid};
 
 use super::rhythm::{long_round, round_at, start_of_round};
 use crate::clock::{AGREEMENT_US, unless_future};
+use crate::features::notifications::{FailureKind, Waits};
 use crate::job_order::{JobOrder, Order, after};
-use crate::notify::{FailureKind, Waits};
 use crate::support::injected_faults::{InjectedFault, is_injected};
 
 #[derive(Default)]

@@ -5,8 +5,8 @@ use std::time::Duration;
 use chat_protocol::Ts;
 use chat_protocol::requests::URGENT_ROUNDS;
 
+use crate::features::notifications::Waits;
 use crate::job_order::after;
-use crate::notify::Waits;
 
 /// A round after the first hour is as long as this many of the first hour.
 const SLOWDOWN: u32 = 6;

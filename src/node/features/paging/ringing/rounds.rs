@@ -13,10 +13,9 @@ use chat_protocol::requests::UrgentAlert;
 use chat_protocol::{MessageId, Ts, Uid};
 
 use super::pager::{Bundle, Page};
+use crate::features::notifications::{self, Content, Excerpt, FailureKind, Slots};
 use crate::features::paging::pages::UrgentState;
 use crate::job_order::{JobOrder, after};
-use crate::jobs::notifying::slots::Slots;
-use crate::notify::{Content, Excerpt, FailureKind};
 use crate::shared::Shared;
 use crate::store::{Reader, StoreError};
 
@@ -44,8 +43,8 @@ impl Rounds {
         open: &[UrgentState],
     ) -> Result<Vec<Alarm>, StoreError> {
         let shared = &self.shared;
-        let options = self.shared.notifier.options();
-        let waits = shared.notifier.waits();
+        let options = self.shared.notifications().options();
+        let waits = shared.notifications().waits();
         let by_id: HashMap<_, _> = open
             .iter()
             .map(|urgent_state| (&urgent_state.urgent.id, urgent_state))
@@ -93,7 +92,7 @@ impl Rounds {
         }));
         let shared = &self.shared;
         let result = self.send(&to, Content::Urgent(excerpts)).await;
-        let waits = shared.notifier.waits();
+        let waits = shared.notifications().waits();
         let now = shared.now();
         let mut rows = Vec::new();
         let news = lock(&shared.paging().state.pager).finish(&bundle, result, waits, now);
@@ -134,7 +133,7 @@ impl Rounds {
         if excerpts.is_empty()
             || to.target.only_urgent
             || kind == TargetKind::Mail
-            || !shared.notifier.options().offers(kind)
+            || !shared.notifications().options().offers(kind)
         {
             return None;
         }
@@ -142,11 +141,17 @@ impl Rounds {
     }
 
     async fn send(&self, to: &Device, content: Content) -> Result<(), FailureKind> {
-        let of_host = self.slots.of_host(self.shared.notifier.host_of(&to.target));
+        let of_host = self
+            .slots
+            .of_host(self.shared.notifications().host_of(&to.target));
         let _permits = (of_host.acquire().await, self.slots.requests.acquire().await);
-        let sent = self
-            .shared
-            .send_to_target(&to.owner, (&to.id, &to.target), &content, None);
+        let sent = notifications::send_to_target(
+            &self.shared,
+            &to.owner,
+            (&to.id, &to.target),
+            &content,
+            None,
+        );
         sent.await.map(drop).map_err(|failure| failure.kind)
     }
 
@@ -158,7 +163,7 @@ impl Rounds {
 }
 
 fn devices_of(shared: &Shared, uid: &Uid) -> Vec<Device> {
-    let targets = shared.usable_targets(uid).into_iter();
+    let targets = notifications::usable_targets(shared, uid).into_iter();
     targets
         .map(|(id, target)| Device {
             owner: uid.clone(),
@@ -256,7 +261,7 @@ fn alarm(
     job_order: &JobOrder,
     (urgent_state, devices): &Open<'_>,
 ) -> Option<Alarm> {
-    let waits = shared.notifier.waits();
+    let waits = shared.notifications().waits();
     let now = shared.now();
     let urgent = &urgent_state.urgent;
     let patience = waits.patience();

@@ -17,7 +17,7 @@ const UNANSWERED: &str = "unanswered";
 
 /// Call this when the page's first hour is over.
 pub(super) async fn report(shared: &Shared, urgent_state: &UrgentState) -> Result<(), Refusal> {
-    let end = end_of_first_hour(urgent_state.urgent.since, shared.notifier.waits());
+    let end = end_of_first_hour(urgent_state.urgent.since, shared.notifications().waits());
     if is_unanswered(shared, urgent_state, end) {
         tell_room(shared, urgent_state).await?;
         tell_owners(shared, urgent_state, end).await?;
@@ -30,7 +30,10 @@ pub(super) async fn report_inherited_wait(
     shared: &Shared,
     urgent_state: &UrgentState,
 ) -> Result<(), Refusal> {
-    let end = end_of_first_hour(urgent_state.urgent.waiting_since(), shared.notifier.waits());
+    let end = end_of_first_hour(
+        urgent_state.urgent.waiting_since(),
+        shared.notifications().waits(),
+    );
     if is_unanswered(shared, urgent_state, end) {
         tell_owners(shared, urgent_state, end).await?;
     }
@@ -111,7 +114,10 @@ async fn tell_owners(shared: &Shared, urgent_state: &UrgentState, end: Ts) -> Re
         });
         Vec::from_iter(owners.map(|(uid, _)| uid.clone()))
     });
-    let hour = end.0 / end_of_first_hour(Ts(0), shared.notifier.waits()).0.max(1);
+    let hour = end.0
+        / end_of_first_hour(Ts(0), shared.notifications().waits())
+            .0
+            .max(1);
     let rings = consequence(urgent_state);
     // The message about a page that has stopped keeps the id that 0.7.0 gave it, so that the upgrade does not repeat it.
     let prefix = if urgent_state.state == Urgency::Open {

@@ -160,7 +160,7 @@ async fn the_sign_in_deadline_is_cleared_before_a_client_counts_as_only_listenin
 async fn after_keep_alive_a_client_gets_pongs_while_its_count_and_its_ping_wait() {
     let folder = tempfile::tempdir().unwrap();
     let (node, alice, bob) = room_of_two(folder.path()).await;
-    let other_counts = node.shared.counting.occupy();
+    let other_counts = node.shared.unread().counting().occupy();
     let mut client = BufReader::new(TcpStream::connect(node.shared.listen).await.unwrap());
     let requests = r#"{"type":"keep_alive","re":1}
         {"type":"user_join","re":2,"name":"carol"}
@@ -193,7 +193,7 @@ async fn after_keep_alive_a_client_gets_pongs_while_its_count_and_its_ping_wait(
 async fn a_message_takes_its_sessions_count_past_all_other_counts() {
     let folder = tempfile::tempdir().unwrap();
     let (node, alice, bob) = room_of_two(folder.path()).await;
-    let other_counts = node.shared.counting.occupy();
+    let other_counts = node.shared.unread().counting().occupy();
     let (input, mut output) = TcpStream::connect(node.shared.listen)
         .await
         .unwrap()

@@ -8,11 +8,10 @@ use chat_protocol::{ErrorCode, Refusal, Ts};
 use jiff::tz::TimeZone;
 
 use super::{DAYS_MAX, find_member, store};
-use crate::dispatch::admin::changes::{Attempt, Outcome};
-use crate::dispatch::admin::{Admin, invalid};
-use crate::dispatch::groups::device_warnings;
+use crate::features::groups::device_warnings;
 use crate::features::paging::admin::fields::{Rotating, parse_moment, parse_zone};
 use crate::features::paging::on_call::{Basis, Roster, format_time, hours};
+use crate::handler::admin::{Admin, Attempt, Outcome, invalid};
 
 /// Maximum changes of one schedule in a day, because members can make them, and facts stay for good.
 const CHANGES_PER_DAY_MAX: usize = 200;

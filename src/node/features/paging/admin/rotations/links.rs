@@ -5,10 +5,10 @@ use chat_protocol::Refusal;
 use chat_protocol::fact::on_call::{Rotation, WorkingHours};
 
 use super::Options;
-use crate::dispatch::admin::lists::find_group;
-use crate::dispatch::admin::{Admin, invalid};
+use crate::features::groups::admin::find_group;
 use crate::features::paging::admin::fields::Rotating;
 use crate::features::paging::on_call;
+use crate::handler::admin::{Admin, invalid};
 
 pub(super) fn then(
     admin: &Admin<'_>,

@@ -13,11 +13,11 @@ use super::people::mentioned_in;
 use super::phones::Ringing;
 use super::timeline::Answer;
 use super::world::{Event, NODES, World};
+use crate::features::notifications::Waits;
 use crate::features::paging::alerts::agenda::Agenda;
 use crate::features::paging::alerts::decide::{Changes, PageChange, PostChange, Reported, decide};
 use crate::features::paging::alerts::group::Group;
 use crate::job_order::{Candidate, JobOrder, Order, after};
-use crate::notify::Waits;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum State {

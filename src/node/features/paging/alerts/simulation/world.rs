@@ -17,8 +17,8 @@ use super::oracle::Oracle;
 use super::people::PEOPLE;
 use super::phones::RING_INTERVAL;
 use super::trace::{Trace, describe_report};
+use crate::features::notifications::Waits;
 use crate::features::paging::alerts::samples::START;
-use crate::notify::Waits;
 
 pub const NODES: usize = 3;
 pub const SECOND: i64 = 1_000_000;

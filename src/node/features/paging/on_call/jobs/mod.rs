@@ -61,7 +61,7 @@ pub(crate) async fn run(shared: Arc<Shared>) {
 impl Handover {
     async fn look(&mut self, shared: &Arc<Shared>, group: &str, roster: &Roster) {
         let now = shared.now();
-        let turn = shared.notifier.waits().turn;
+        let turn = shared.notifications().waits().turn;
         self.due_since = shared
             .paging()
             .due_handover(roster)

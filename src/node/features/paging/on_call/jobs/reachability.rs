@@ -8,6 +8,7 @@ use chat_protocol::health::{Alarm, AlarmKind};
 use chat_protocol::time_units::DAY_US;
 use chat_protocol::{RoomKey, Ts, Uid};
 
+use crate::features::notifications;
 use crate::features::paging::on_call::{NEVER, Roster};
 use crate::features::paging::pages::devices::{ADD_DEVICE_ADVICE, TEST_REQUEST};
 use crate::shared::Shared;
@@ -117,7 +118,7 @@ impl Reachability {
     }
 
     async fn follow_devices(&mut self, shared: &Shared, group: &str, uid: &Uid) {
-        if let Some((device, _)) = shared.usable_targets(uid).pop() {
+        if let Some((device, _)) = notifications::usable_targets(shared, uid).pop() {
             self.devices.insert(uid.clone(), device);
         } else if let Some(lost) = self.devices.get(uid) {
             let text = format!(
