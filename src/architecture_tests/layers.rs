@@ -7,7 +7,7 @@ use super::imports::{module_of, used_paths};
 use super::{code_without_comments, source_files};
 
 /// Each list goes from the bottom to the top. A module may use only those before it.
-const NODE: &str = "support config practice store clock accounts job_order online monitoring health rooms room_access \
+const NODE: &str = "support config practice store clock accounts job_order online monitoring health hub room_access \
     shared replicator session handler features dispatch jobs transport cluster start";
 
 const FEATURES: &str = "mentions rooms threads unread room_list search people apps messages team trial sign_in \

@@ -69,7 +69,7 @@ async fn wait_until_removed(node: &Node, name: &str) {
     while !node
         .shared
         .accounts
-        .look(|accounts| accounts.is_removed(&uid(name)))
+        .read(|accounts| accounts.is_removed(&uid(name)))
     {
         assert!(
             Instant::now() < until,
@@ -148,7 +148,7 @@ async fn a_node_lets_nobody_in_before_it_has_the_facts_of_the_others() {
     let one = start(folder, "n1", None).await;
     remove(&one, "mallory").await;
     let knows = |node: &Node, name: &str| {
-        let removed = node.shared.accounts.look(|all| all.is_removed(&uid(name)));
+        let removed = node.shared.accounts.read(|all| all.is_removed(&uid(name)));
         assert!(removed, "{} lets {name} in", node.name);
     };
     for number in 2..12 {
@@ -245,7 +245,7 @@ async fn facts_that_a_full_disk_has_refused_are_stored_before_the_next_events() 
     let facts = handle(&one).facts_missing_from(&VersionVector::new(), 10);
     let accounts = &two.shared.accounts;
     assert!(accounts.take(&FullDisk, facts).await.is_err());
-    let knows = || accounts.look(|accounts| accounts.is_removed(&uid("uidbob")));
+    let knows = || accounts.read(|accounts| accounts.is_removed(&uid("uidbob")));
     assert!(!knows());
     handle(&two).ingest(Vec::new()).await.unwrap();
     assert!(knows());

@@ -14,7 +14,7 @@
 //! from another node, and they see all messages in the order of the commits.
 //!
 //! The node is a core and its [`features`]. Reading order: [`shared`] (what all parts share), `transport`, [`session`],
-//! `dispatch` and `handler` (the way of a request), `features/messages`, [`store`], [`rooms`], `accounts`, `online`, `jobs`,
+//! `dispatch` and `handler` (the way of a request), `features/messages`, [`store`], [`hub`], `accounts`, `online`, `jobs`,
 //! [`replicator`] (the interface to other nodes), [`cluster`].
 
 pub mod accounts;
@@ -27,6 +27,7 @@ mod facts_between_nodes_tests;
 pub mod features;
 mod handler;
 pub mod health;
+pub mod hub;
 mod job_order;
 mod jobs;
 pub(crate) mod monitoring;
@@ -34,7 +35,6 @@ pub mod online;
 pub mod practice;
 pub mod replicator;
 mod room_access;
-pub mod rooms;
 pub mod session;
 pub mod shared;
 mod start;

@@ -22,13 +22,13 @@ use crate::config::Config;
 use crate::features::notifications::{self, Waits};
 use crate::features::{self, apps, people, status, team, unread};
 use crate::health::ALARM_MINUTE;
+use crate::hub::Hub;
 use crate::jobs::{housekeeping, publish, restore_record};
 use crate::online::names::Names;
 use crate::online::people::People;
 use crate::online::presence::Presence;
 use crate::replicator::engine::{Engine, EngineError};
 use crate::replicator::node_handle::NodeHandle;
-use crate::rooms::Hub;
 use crate::shared::catching_up::content_of;
 use crate::shared::supervision::start_job;
 use crate::shared::{Parts, Shared, Tuning};
@@ -310,7 +310,7 @@ fn open_blocking(
             .read_blocking(|reader| reader.users())
             .map_err(in_folder)?,
     );
-    accounts.look(|accounts| names.reserve(accounts, now));
+    accounts.read(|accounts| names.reserve(accounts, now));
     let people = People {
         // Node names are not unique, so nodes identify each other by their origin.
         presence: Presence::new(store.origin().as_str(), incarnation)

@@ -48,7 +48,7 @@ pub(super) async fn of_team(
     options: &TeamArgs,
     public_url: Option<&PublicUrl>,
 ) -> String {
-    let (kept, has_owner) = node.accounts.look(|accounts| {
+    let (kept, has_owner) = node.accounts.read(|accounts| {
         let kept = accounts.kept().filter(|uid| accounts.is_guest(uid));
         (kept.count() + accounts.member_count(), accounts.has_owner())
     });
@@ -101,7 +101,7 @@ pub(super) async fn of_team(
 /// Leads to the trial's guide, by the owner's link if there is no owner.
 pub(super) async fn of_trial(node: &Shared, public_url: Option<&PublicUrl>) -> String {
     let steps = "a failover, an alert, and reading offline";
-    if node.accounts.look(Accounts::has_owner) {
+    if node.accounts.read(Accounts::has_owner) {
         return format!("\nThe owner can type /trial to see {steps}.\n");
     }
     match sign_in::owner_link(node)
@@ -136,7 +136,7 @@ pub(super) async fn at_node(node: &Shared, options: &TeamArgs) {
         node.accounts.changed_since(revision).await;
     }
     let has_address = async {
-        while node.public_url().is_none() && !node.accounts.look(Accounts::has_owner) {
+        while node.public_url().is_none() && !node.accounts.read(Accounts::has_owner) {
             sleep(POLL).await;
         }
     };

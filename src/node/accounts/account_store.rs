@@ -188,12 +188,12 @@ impl AccountStore {
     }
 
     /// Passes the accounts to the callback `look`, and holds their lock until the callback returns.
-    pub fn look<T>(&self, look: impl FnOnce(&Accounts) -> T) -> T {
+    pub fn read<T>(&self, look: impl FnOnce(&Accounts) -> T) -> T {
         look(lock(&self.facts).accounts())
     }
 
-    /// Like [`AccountStore::look`], with the facts too.
-    pub(crate) fn look_at_facts<T>(&self, look: impl FnOnce(&Facts) -> T) -> T {
+    /// Like [`AccountStore::read`], with the facts too.
+    pub(crate) fn read_facts<T>(&self, look: impl FnOnce(&Facts) -> T) -> T {
         look(&lock(&self.facts))
     }
 
@@ -571,7 +571,7 @@ mod tests {
 
         let refused = set_password(&late, Vec::new()).await;
         assert!(matches!(refused, Err(DecideError::Closed)), "{refused:?}");
-        assert!(accounts.look(|accounts| accounts.is_guest(&late)));
+        assert!(accounts.read(|accounts| accounts.is_guest(&late)));
 
         // A member still changes their password, and an invited guest still sets one.
         set_password(&early, Vec::new()).await.unwrap();

@@ -119,7 +119,7 @@ fn check_secrecy(session: &NodeSession, secrecy: Secrecy) -> Result<(), Refusal>
             session
                 .shared()
                 .accounts
-                .look(|accounts| accounts.rank(&user.uid))
+                .read(|accounts| accounts.rank(&user.uid))
                 >= Rank::Member
         }),
     };
@@ -158,7 +158,7 @@ fn check_rights(session: &NodeSession, rule: &Rule<'_>) -> Result<(), Refusal> {
         Rights::App { .. } => session
             .shared()
             .accounts
-            .look(|accounts| crate::session::rights::rights_of(accounts, &user.uid))
+            .read(|accounts| crate::session::rights::rights_of(accounts, &user.uid))
             .check_rule(rule, find),
         rights => rights.check_rule(rule, find),
     }

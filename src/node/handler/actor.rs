@@ -22,7 +22,7 @@ impl Actor {
     /// Returns the actor for a request of a signed-in user.
     pub(crate) fn of(context: &RequestContext) -> Actor {
         let uid = context.user.uid.clone();
-        let rank = context.shared.accounts.look(|accounts| accounts.rank(&uid));
+        let rank = context.shared.accounts.read(|accounts| accounts.rank(&uid));
         Actor {
             user: Some((uid, rank)),
         }

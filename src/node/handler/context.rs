@@ -142,7 +142,7 @@ impl RequestContext {
     /// Returns the storage keys of the messages that the user sees in `room`. A direct conversation can have several
     /// keys: one for the user's current account, and more for guest accounts that the same person used earlier.
     pub(crate) fn stored_rooms(&self, room: &RoomKey) -> Vec<RoomKey> {
-        self.shared.people().stored_rooms(room, &self.user.uid)
+        self.shared.lock_people().stored_rooms(room, &self.user.uid)
     }
 
     /// Refuses a request before any of its work has begun.

@@ -13,7 +13,7 @@ use crate::shared::Shared;
 /// # Errors
 /// `no_such_user`.
 pub(crate) fn find_user(shared: &Shared, user: &UserRef) -> Result<(Uid, UserName), Refusal> {
-    let people = shared.people();
+    let people = shared.lock_people();
     let uid = match user {
         UserRef::Name(name) => people.names.resolve(name, &people.presence),
         UserRef::Uid(uid) => Some(uid.clone()),
@@ -36,7 +36,7 @@ pub(super) fn no_such_user(user: &UserRef) -> Refusal {
 /// `no_such_user`. For a replaced guest account, the error message names the new account.
 pub(crate) fn find_person(shared: &Shared, user: &UserRef) -> Result<(Uid, UserName), Refusal> {
     let (uid, name) = find_user(shared, user)?;
-    let people = shared.people();
+    let people = shared.lock_people();
     let successor = people.names.successor(&uid, &people.presence);
     match successor.and_then(|successor| people.name(successor)) {
         None => Ok((uid, name)),
@@ -50,7 +50,7 @@ pub(crate) fn find_person(shared: &Shared, user: &UserRef) -> Result<(Uid, UserN
 /// Finds a person who can get into the chat, and so can read what others write to them.
 pub(crate) fn find_recipient(shared: &Shared, user: &UserRef) -> Result<Uid, Refusal> {
     let (uid, name) = find_person(shared, user)?;
-    let why = shared.accounts.look(|accounts| {
+    let why = shared.accounts.read(|accounts| {
         let is_shut_out = || {
             accounts
                 .check_device(&uid, DeviceSignIn::default())
@@ -82,7 +82,7 @@ pub(crate) fn check_internal(shared: &Shared, uid: &Uid) -> Result<(), Refusal> 
 }
 
 pub(crate) fn find_imported(shared: &Shared, wanted: &UserRef) -> Result<ImportedPerson, Refusal> {
-    let mut found: Vec<ImportedPerson> = shared.accounts.look(|accounts| match wanted {
+    let mut found: Vec<ImportedPerson> = shared.accounts.read(|accounts| match wanted {
         UserRef::Uid(uid) => Vec::from_iter(accounts.imported.get(uid).cloned()),
         UserRef::Name(name) => {
             let key = name.key();

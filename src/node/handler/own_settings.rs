@@ -19,7 +19,7 @@ pub(crate) async fn decide_own_settings(
 
 pub(crate) fn check_member(context: &RequestContext, what: &str) -> Result<(), Refusal> {
     let accounts = &context.shared.accounts;
-    if accounts.look(|accounts| accounts.is_guest(&context.user.uid)) {
+    if accounts.read(|accounts| accounts.is_guest(&context.user.uid)) {
         let message = format!("set a password first: only an account can have {what}");
         return Err(Refusal::new(ErrorCode::Forbidden, message));
     }

@@ -10,7 +10,7 @@ use chat_protocol::server::{Message, MessageUpdate};
 use chat_protocol::{RoomKey, ServerFrame, VersionVector};
 
 use super::context::{RequestContext, RequestError};
-use crate::rooms::{Channel, ChannelKey, Cursor, Reach, RingLine, SubscriptionStart};
+use crate::hub::{Channel, ChannelKey, Cursor, Reach, RingLine, SubscriptionStart};
 use crate::session::User;
 use crate::shared::Shared;
 use crate::store::{HeldLogs, Reader, StoreError};

@@ -12,8 +12,8 @@ use chat_protocol::RoomName;
 use chat_protocol::requests::on_demand::CROWDED_ABOVE;
 
 use crate::features::{people, sign_in};
+use crate::hub::ChannelKey;
 use crate::online::presence::Notice;
-use crate::rooms::ChannelKey;
 use crate::shared::Shared;
 
 /// The interval of the periodic work. Large rooms get a presence update at every second tick.
@@ -45,7 +45,7 @@ pub async fn run(shared: Arc<Shared>) {
     let mut devices_due = TICKS_DEVICES;
     for tick in 1u64.. {
         // With nobody online, two ticks run at once.
-        let is_idle = shared.people().presence.rooms().next().is_none();
+        let is_idle = shared.lock_people().presence.rooms().next().is_none();
         if !is_idle || tick % 2 == 0 {
             let pause = ticks::pause(if is_idle { 2 * TICK } else { TICK });
             if shared.stop.run_until_cancelled(pause).await.is_none() {
@@ -66,7 +66,7 @@ pub async fn run(shared: Arc<Shared>) {
         }
 
         if tick == devices_due {
-            devices_due += TICKS_DEVICES * shared.people().presence.thousands_online();
+            devices_due += TICKS_DEVICES * shared.lock_people().presence.thousands_online();
             sign_in::update_devices_seen(&shared);
         }
         if tick % TICKS_SIGN_ON == 0 {
@@ -85,12 +85,12 @@ fn forget_old(shared: &Arc<Shared>) {
         .tasks
         .spawn_boxed(async move { node.accounts.unload_resolved(now).await });
     let expiry_time = shared.expiry_time();
-    let people = &mut *shared.people();
+    let people = &mut *shared.lock_people();
     if let Some(now) = expiry_time {
         // Frees the former names of members once their 90-day reservation has expired.
         shared
             .accounts
-            .look(|accounts| people.names.reserve(accounts, now));
+            .read(|accounts| people.names.reserve(accounts, now));
     }
     people
         .names

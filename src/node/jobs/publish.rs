@@ -8,9 +8,9 @@ use chat_protocol::{RoomKey, RoomName, VersionVector};
 
 use crate::features::notifications::MessageQueue;
 use crate::features::unread::MentionQueue;
+use crate::hub::ring::RING_LINES_MAX;
+use crate::hub::{ChannelKey, Publishing, RingLine, render};
 use crate::online::people::RoomView;
-use crate::rooms::ring::RING_LINES_MAX;
-use crate::rooms::{ChannelKey, Publishing, RingLine, render};
 use crate::shared::Shared;
 use crate::store::{Commits, Committed, Outcome};
 
@@ -187,7 +187,7 @@ fn count_events(shared: &Shared, batch: &[Committed]) {
         RoomKey::Room(name) if now.0 - ts.0 < RECENT_US => Some(name),
         RoomKey::Room(_) | RoomKey::Direct(..) => None,
     });
-    let recent: Vec<&RoomName> = shared.accounts.look(|accounts| {
+    let recent: Vec<&RoomName> = shared.accounts.read(|accounts| {
         let is_open = |name: &&RoomName| !accounts.rooms.is_private(name);
         recent.filter(is_open).collect()
     });

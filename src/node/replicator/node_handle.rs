@@ -29,9 +29,9 @@ use crate::clock::NodeClock;
 use crate::config::Config;
 use crate::features::status::own_figures;
 use crate::features::{notifications, rooms, sign_in, threads, unread};
+use crate::hub::ChannelKey;
 use crate::monitoring::metrics::PeerPortRefusals;
 use crate::online::presence::Heard;
-use crate::rooms::ChannelKey;
 use crate::shared::catching_up::readiness::PeerSearch;
 use crate::shared::catching_up::{Announcement, PeerLink};
 use crate::shared::replicator_trait::Typist;
@@ -290,13 +290,13 @@ impl NodeHandle {
     /// Returns the sequence number of this node's latest batch of presence changes. The engine sends the number to the
     /// other nodes every few seconds. They pass it to [`NodeHandle::heard`], which detects missed batches.
     pub fn place(&self) -> PresencePlace {
-        self.shared.people().presence.our_place()
+        self.shared.lock_people().presence.our_place()
     }
 
     /// Returns a snapshot of the users who are online on this node, for a peer that has missed presence changes. A
     /// large snapshot is split into parts, which must arrive in order and with no other presence data between them.
     pub fn everybody_here(&self) -> Vec<PresenceSnapshot> {
-        self.shared.people().presence.our_snapshot()
+        self.shared.lock_people().presence.our_snapshot()
     }
 
     /// Records that the node `other` is alive. `place` is the sequence number of that node's latest batch of presence
@@ -305,7 +305,7 @@ impl NodeHandle {
     /// engine calls no presence function for that node for ten seconds.
     pub fn heard(&self, other: &Origin, place: Option<PresencePlace>) -> bool {
         let now = self.shared.steady();
-        let mut people = self.shared.people();
+        let mut people = self.shared.lock_people();
         people.presence.heard(other.as_str(), place, now)
     }
 
@@ -340,7 +340,7 @@ impl NodeHandle {
     /// the node responds again in that time, or they sign in on another node.
     pub fn lost(&self, other: &Origin) {
         let now = self.shared.steady();
-        self.shared.people().presence.lost(other.as_str(), now);
+        self.shared.lock_people().presence.lost(other.as_str(), now);
     }
 
     /// Shows that a user on another node is typing, or has stopped. The engine should drop such a

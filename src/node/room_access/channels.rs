@@ -4,14 +4,14 @@ use chat_protocol::{RoomKey, RoomName, RoomRef, Uid};
 
 use super::RoomAccess;
 use crate::accounts::facts::Accounts;
+use crate::hub::ChannelKey;
 use crate::online::people::RoomView;
-use crate::rooms::ChannelKey;
 
 impl RoomAccess<'_> {
     /// Returns the key of the channel from which this user's sessions read the room under its present name. A room has a
     /// separate channel for each name under which its readers see it.
     pub(crate) fn channel_of(&self, room: &RoomName, uid: &Uid) -> ChannelKey {
-        self.accounts.look(|accounts| {
+        self.accounts.read(|accounts| {
             if accounts.rooms.is_private(room) {
                 let room = accounts.imported.shown_room(room);
                 let label = accounts.private_label(room, uid).unwrap_or(room);
@@ -33,7 +33,7 @@ impl RoomAccess<'_> {
 
     /// Returns a channel for each name that leads the user to the room.
     pub(crate) fn channels_for(&self, room: &RoomName, uid: &Uid) -> Vec<ChannelKey> {
-        self.accounts.look(|accounts| {
+        self.accounts.read(|accounts| {
             if !accounts.rooms.is_private(room) {
                 open_channels(accounts, room)
             } else if accounts.imported.is_shown_elsewhere(room) {
@@ -67,7 +67,7 @@ impl RoomAccess<'_> {
     pub(crate) fn view(&self, room: &RoomKey, uid: &Uid) -> RoomView {
         match room {
             RoomKey::Room(_) => self.named_view(self.room_label(room, uid)),
-            RoomKey::Direct(..) => self.people().direct_view(room, uid),
+            RoomKey::Direct(..) => self.lock_people().direct_view(room, uid),
         }
     }
 
@@ -76,9 +76,9 @@ impl RoomAccess<'_> {
         // Each published message comes by here, and should not wait for the people's lock in a chat without imports.
         if self
             .accounts
-            .look(|accounts| accounts.imported.iter().next().is_some())
+            .read(|accounts| accounts.imported.iter().next().is_some())
         {
-            RoomView::named(label).with_owners(self.people().names.owners())
+            RoomView::named(label).with_owners(self.lock_people().names.owners())
         } else {
             RoomView::named(label)
         }
@@ -103,7 +103,7 @@ impl RoomAccess<'_> {
         };
         // Holds the lock on `People` until the list is complete. Otherwise somebody could sign in with a former guest
         // account meanwhile, and change who may read the conversation.
-        let people = self.people();
+        let people = self.lock_people();
         let mut users = vec![one.clone()];
         users.extend((one != other).then(|| other.clone()));
         users.extend(people.successors_in(room));
@@ -131,9 +131,9 @@ impl RoomAccess<'_> {
     pub(crate) fn channel_keys(&self, name: &RoomName) -> Vec<ChannelKey> {
         let name = &self
             .accounts
-            .look(|accounts| accounts.imported.shown_room(name).clone());
+            .read(|accounts| accounts.imported.shown_room(name).clone());
         self.accounts
-            .look(|accounts| match accounts.rooms.get(name) {
+            .read(|accounts| match accounts.rooms.get(name) {
                 None if accounts.rooms.is_private(name) => Vec::new(),
                 None => open_channels(accounts, name),
                 Some(private) => {

@@ -23,8 +23,8 @@ use crate::accounts::ALARMS_APP;
 use crate::accounts::account_store::AccountStore;
 use crate::accounts::facts::PrivateRoomMember;
 use crate::clock::NodeClock;
+use crate::hub::ChannelKey;
 use crate::online::people::People;
-use crate::rooms::ChannelKey;
 use crate::store::Clock;
 
 /// The parts of a node that decide about access. They are all in memory, so no check waits for the store.
@@ -37,15 +37,15 @@ pub(crate) struct RoomAccess<'a> {
 }
 
 impl RoomAccess<'_> {
-    fn people(&self) -> MutexGuard<'_, People> {
+    fn lock_people(&self) -> MutexGuard<'_, People> {
         lock(self.people)
     }
 
     pub(crate) fn may_see(&self, room: &RoomKey, uid: &Uid) -> bool {
         match room {
-            RoomKey::Room(name) => self.accounts.look(|accounts| accounts.may_see(name, uid)),
+            RoomKey::Room(name) => self.accounts.read(|accounts| accounts.may_see(name, uid)),
             RoomKey::Direct(..) => {
-                let people = self.people();
+                let people = self.lock_people();
                 let partner = people.partner(room, uid);
                 partner.is_some_and(|partner| self.may_read_conversation(&people, uid, partner))
             }
@@ -53,15 +53,15 @@ impl RoomAccess<'_> {
     }
 
     pub(crate) fn is_external(&self, uid: &Uid) -> bool {
-        self.accounts.look(|accounts| accounts.is_external(uid))
+        self.accounts.read(|accounts| accounts.is_external(uid))
     }
 
     /// Returns whether `other` exists for the user.
     pub(crate) fn may_know(&self, uid: &Uid, other: &Uid) -> bool {
         let is_restricted = self
             .accounts
-            .look(|accounts| accounts.is_external(accounts.maker_or_self(uid)));
-        !is_restricted || self.may_know_with(&self.people(), uid, other)
+            .read(|accounts| accounts.is_external(accounts.maker_or_self(uid)));
+        !is_restricted || self.may_know_with(&self.lock_people(), uid, other)
     }
 
     /// An external member keeps a direct conversation when the other person leaves their rooms, but cannot add to it.
@@ -70,7 +70,7 @@ impl RoomAccess<'_> {
     }
 
     fn may_know_with(&self, people: &People, uid: &Uid, other: &Uid) -> bool {
-        self.accounts.look(|accounts| {
+        self.accounts.read(|accounts| {
             let uid = accounts.maker_or_self(uid);
             if !accounts.is_external(uid) {
                 return true;
@@ -98,7 +98,7 @@ impl RoomAccess<'_> {
         match body {
             _ if !self
                 .accounts
-                .look(|accounts| accounts.is_external(accounts.maker_or_self(uid))) => {}
+                .read(|accounts| accounts.is_external(accounts.maker_or_self(uid))) => {}
             ServerFrame::Directory { people, .. } => {
                 people.retain(|person| self.may_know(uid, &person.uid))
             }
@@ -123,29 +123,29 @@ impl RoomAccess<'_> {
     /// Returns the name in the log of the open room to which `name` leads.
     pub(crate) fn log_name(&self, name: &RoomName) -> RoomName {
         self.accounts
-            .look(|accounts| accounts.room_names.log_name(name).clone())
+            .read(|accounts| accounts.room_names.log_name(name).clone())
     }
 
     /// Returns the present name of an open room.
     pub(crate) fn open_name(&self, room: &RoomName) -> RoomName {
         self.accounts
-            .look(|accounts| accounts.room_names.name_of(room).clone())
+            .read(|accounts| accounts.room_names.name_of(room).clone())
     }
 
     pub(crate) fn is_archived(&self, room: &RoomName) -> bool {
         self.accounts
-            .look(|accounts| accounts.room_names.is_archived(room))
+            .read(|accounts| accounts.room_names.is_archived(room))
     }
 
     /// Returns whether the room only holds messages of a conversation, which stands for it in all lists.
     pub(crate) fn is_shown_elsewhere(&self, room: &RoomName) -> bool {
         self.accounts
-            .look(|accounts| accounts.imported.is_shown_elsewhere(room))
+            .read(|accounts| accounts.imported.is_shown_elsewhere(room))
     }
 
     pub(crate) fn is_private(&self, room: &RoomName) -> bool {
         self.accounts
-            .look(|accounts| accounts.rooms.is_private(room))
+            .read(|accounts| accounts.rooms.is_private(room))
     }
 
     /// Resolves `room`, the name in a user's request, to the key under which the log stores the room.
@@ -164,7 +164,7 @@ impl RoomAccess<'_> {
                 };
             }
             RoomRef::Private(label) => {
-                let found = self.accounts.look(|accounts| {
+                let found = self.accounts.read(|accounts| {
                     let found = accounts.find_private_room(label, uid)?;
                     accounts.may_see(found, uid).then(|| found.clone())
                 });
@@ -174,14 +174,14 @@ impl RoomAccess<'_> {
                     .ok_or_else(|| no_such_room(&message));
             }
             RoomRef::Direct(name) => {
-                let people = self.people();
+                let people = self.lock_people();
                 people.names.resolve(name, &people.presence)
             }
-            RoomRef::DirectUid(other) => self.people().name(other).map(|_| other.clone()),
+            RoomRef::DirectUid(other) => self.lock_people().name(other).map(|_| other.clone()),
         };
-        let partner = partner.map(|partner| self.people().names.holder(&partner).clone());
+        let partner = partner.map(|partner| self.lock_people().names.holder(&partner).clone());
         let partner =
-            partner.filter(|partner| self.may_read_conversation(&self.people(), uid, partner));
+            partner.filter(|partner| self.may_read_conversation(&self.lock_people(), uid, partner));
         let partner = partner.ok_or_else(|| {
             let name = room.to_string();
             let name = name.trim_start_matches(['@', '=']);
@@ -205,7 +205,7 @@ impl RoomAccess<'_> {
 
     /// Returns the ids of a private room's members.
     pub(crate) fn private_members(&self, room: &RoomName) -> Vec<Uid> {
-        self.accounts.look(|accounts| {
+        self.accounts.read(|accounts| {
             let members = accounts
                 .rooms
                 .get(room)
@@ -220,8 +220,8 @@ impl RoomAccess<'_> {
         let RoomKey::Room(name) = room else {
             return None;
         };
-        let people = self.people();
-        self.accounts.look(|accounts| {
+        let people = self.lock_people();
+        self.accounts.read(|accounts| {
             let members = accounts.rooms.get(name)?.members();
             let members = members.filter(|(uid, _)| !accounts.is_removed(uid));
             let info = |(uid, member): (&Uid, &PrivateRoomMember)| MemberInfo {
@@ -239,7 +239,7 @@ impl RoomAccess<'_> {
     /// Like [`Self::members_of`], with the bots that read the room.
     pub(crate) fn readers_of(&self, room: &RoomKey) -> Option<Vec<MemberInfo>> {
         let mut readers = self.members_of(room)?;
-        let mut bots = self.accounts.look(|accounts| {
+        let mut bots = self.accounts.read(|accounts| {
             let apps = accounts.apps().map(|(uid, _)| uid);
             Vec::from_iter(apps.filter(|uid| accounts.is_bot(uid)).cloned())
         });
@@ -248,7 +248,7 @@ impl RoomAccess<'_> {
         });
         bots.sort();
         readers.extend(bots.into_iter().map(|uid| MemberInfo {
-            name: self.people().named_user(&uid).name,
+            name: self.lock_people().named_user(&uid).name,
             uid,
             manager: false,
         }));
@@ -290,14 +290,14 @@ impl RoomAccess<'_> {
     pub(crate) fn check_may_talk(&self, people: &[Uid]) -> Result<(), Refusal> {
         let present = self
             .accounts
-            .look(|accounts| Vec::from_iter(people.iter().filter(|uid| !accounts.is_removed(uid))));
+            .read(|accounts| Vec::from_iter(people.iter().filter(|uid| !accounts.is_removed(uid))));
         let Some(uid) = present
             .iter()
             .find(|uid| !present.iter().all(|other| self.may_know(uid, other)))
         else {
             return Ok(());
         };
-        let name = self.people().named_user(uid).name;
+        let name = self.lock_people().named_user(uid).name;
         let message =
             format!("{name} is an external member, and shares no room with some of these people");
         Err(Refusal::new(ErrorCode::Forbidden, message))
@@ -315,7 +315,7 @@ impl RoomAccess<'_> {
         let now = self.clock.now();
         let until = self
             .accounts
-            .look(|accounts| accounts.muted_until(uid, room, now));
+            .read(|accounts| accounts.muted_until(uid, room, now));
         let Some(until) = until else {
             return Ok(());
         };
@@ -333,7 +333,7 @@ impl RoomAccess<'_> {
     pub(crate) fn room_label(&self, room: &RoomKey, uid: &Uid) -> String {
         match room {
             RoomKey::Room(name) => self.channel_of(name, uid).room_label().unwrap_or_default(),
-            RoomKey::Direct(..) => self.people().direct_label(room, uid),
+            RoomKey::Direct(..) => self.lock_people().direct_label(room, uid),
         }
     }
 

@@ -2,7 +2,7 @@
 
 use chat_protocol::ServerFrame;
 
-use crate::rooms::ChannelKey;
+use crate::hub::ChannelKey;
 
 /// A room that a session must leave.
 #[derive(Debug)]

@@ -4,7 +4,7 @@
 //! The connection passes each incoming frame to `dispatch`, and puts the resulting [`Handling`] into
 //! an [`AnswerQueue`]. When an [`Answer`] is ready, the connection writes the frames and then applies the effects, such
 //! as a subscription to a room. New messages do not pass through the session: the connection reads them from the
-//! channels in its [`Subscriptions`](super::rooms::Subscriptions).
+//! channels in its [`Subscriptions`](crate::hub::Subscriptions).
 //!
 //! The connection must call [`NodeSession::close`] when the session ends, for whatever reason.
 
@@ -42,10 +42,10 @@ pub use self::rights::Rights;
 pub(crate) use self::rights::no_direct_messages;
 use crate::accounts::facts::{Accounts, Denial, DeviceSignIn, KnownFactor, SignedOut};
 use crate::features::sign_in;
+use crate::hub::{ChannelKey, Except};
 use crate::monitoring::metrics::GaugeGuard;
 use crate::online::names::Stay;
 use crate::online::presence::{Notice, SessionId};
-use crate::rooms::{ChannelKey, Except};
 use crate::shared::Shared;
 
 /// Maximum entries in a session's `known_former_users`. When a user first writes to a guest who has moved to another
@@ -305,7 +305,7 @@ impl NodeSession {
         }
         self.shared
             .accounts
-            .look(|accounts| user.check(accounts))
+            .read(|accounts| user.check(accounts))
             .map_err(|denial| denial.kind)?;
         let lost = user.rooms_where(|channel, room| {
             let is_lost = !self.shared.access().may_read_channel(channel, &user.uid);
@@ -322,7 +322,7 @@ impl NodeSession {
     /// Returns the last frame for this session, whose device was signed out.
     pub(crate) fn signed_out_answer(&self, why: SignedOut) -> Answer {
         let advice = |accounts: &Accounts| self.user()?.check(accounts).err()?.message;
-        let advice = self.shared.accounts.look(advice);
+        let advice = self.shared.accounts.read(advice);
         let reason = match self.uid() {
             // After this reason, a client keeps its token and its offline copy, and connects again.
             Some(uid)

@@ -8,8 +8,8 @@ use chat_protocol::server::{CloseReason, Disconnect};
 use chat_protocol::{ErrorCode, Re, Refusal, Response, RoomRef, ServerFrame, Ts, Uid, UserName};
 
 use crate::accounts::facts::SignedOut;
+use crate::hub::{ChannelKey, SubscriptionStart};
 use crate::online::names::Stay;
-use crate::rooms::{ChannelKey, SubscriptionStart};
 
 /// Milliseconds after which a client that was rejected for too many connections may try again.
 const TOO_MANY_RETRY_MS: u64 = 5_000;

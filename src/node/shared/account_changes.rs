@@ -18,7 +18,7 @@ use crate::accounts::account_store::DecideError;
 use crate::accounts::daily_limits;
 use crate::accounts::facts::{Accounts, name_secret};
 use crate::features::{people, retention, rooms, sign_in, team};
-use crate::rooms::ChannelKey;
+use crate::hub::ChannelKey;
 
 impl Shared {
     /// Makes a decision about people, such as a removal: stores it as a fact, and applies it to this node. The
@@ -69,7 +69,7 @@ impl Shared {
 
     /// Returns which daily limit keeps the user from making these changes, and for how long.
     fn check_daily_limits(&self, uid: &Uid, now: Ts, changes: &[Change]) -> Result<(), Refusal> {
-        self.accounts.look_at_facts(|facts| {
+        self.accounts.read_facts(|facts| {
             daily_limits::check(facts.all(), facts.accounts(), uid, now, changes)
         })
     }
@@ -113,7 +113,7 @@ impl Shared {
         let now = self.now();
         let records = self.change_people(|people| {
             self.accounts
-                .look(|accounts| people.names.reserve_for(facts, accounts, now));
+                .read(|accounts| people.names.reserve_for(facts, accounts, now));
             let mut records = Vec::new();
             let mut notices = Vec::new();
             for uid in &users {
@@ -185,14 +185,14 @@ impl Shared {
                 kept,
             } => return kept.iter().for_each(|uid| self.ask_for_password(uid)),
             Change::Rank { uid, .. } => {
-                let rank = self.accounts.look(|accounts| accounts.rank(uid));
+                let rank = self.accounts.read(|accounts| accounts.rank(uid));
                 (uid, ServerFrame::Rank { rank })
             }
             Change::Muted { uid, room, until } => {
                 let now = self.now();
                 let asked = room.as_ref();
                 let current = |accounts: &Accounts| accounts.muted_until(uid, asked, now);
-                let current = self.accounts.look(current);
+                let current = self.accounts.read(current);
                 if until.0 > 0 && current.is_none() {
                     // Sends no notice, because the mute has no effect: either it expired before this node received it,
                     // or the moderator had already lost the right to mute.
@@ -221,7 +221,7 @@ impl Shared {
                 let (Author::Self_ { uid: by } | Author::Rank { uid: by, .. }) = &fact.by else {
                     return;
                 };
-                let is_new = self.accounts.look(|accounts| {
+                let is_new = self.accounts.read(|accounts| {
                     let member = accounts.rooms.get(room).and_then(|room| room.member(uid));
                     member.is_some_and(|member| member.since == fact.ts)
                 });
@@ -231,7 +231,7 @@ impl Shared {
                 let is_closed = |change: &Change| matches!(change, Change::RoomClosed { .. });
                 if fact.changes.iter().any(is_closed)
                     && self
-                        .people()
+                        .lock_people()
                         .presence
                         .rooms_of(uid)
                         .any(|open| open == room)
@@ -242,7 +242,7 @@ impl Shared {
                     return;
                 }
                 let room = self.access().room_label(&RoomKey::Room(room.clone()), uid);
-                let by = self.people().name(by).map(ToString::to_string);
+                let by = self.lock_people().name(by).map(ToString::to_string);
                 let by = by.unwrap_or_default();
                 (uid, ServerFrame::Invited { room, by, manager })
             }
@@ -259,7 +259,7 @@ impl Shared {
     /// Tells a guest that they now need a password to sign in on another device. Called for each guest who is allowed
     /// to stay when the chat is closed to strangers.
     fn ask_for_password(&self, guest: &Uid) {
-        let rank = self.accounts.look(|accounts| accounts.rank(guest));
+        let rank = self.accounts.read(|accounts| accounts.rank(guest));
         if rank == Rank::Guest {
             self.notify_user(guest, ServerFrame::Kept {}, None);
         }
@@ -270,9 +270,9 @@ impl Shared {
     /// # Errors
     /// `name_taken`, which suggests a free name.
     pub fn check_name_free(&self, uid: &Uid, name: &UserName) -> Result<(), Refusal> {
-        let people = self.people();
+        let people = self.lock_people();
         let now = self.now();
-        let is_group = self.accounts.look(|accounts| {
+        let is_group = self.accounts.read(|accounts| {
             !accounts
                 .groups
                 .members_at(name.as_str(), Ts(i64::MAX))
@@ -289,7 +289,7 @@ impl Shared {
 
     /// Stores the name of a new user who has no session yet, such as an app.
     pub fn learn_of(&self, user: UserRecord) {
-        self.people().names.merge(&user, self.now());
+        self.lock_people().names.merge(&user, self.now());
         self.remember_from_anywhere(vec![user]);
     }
 

@@ -40,11 +40,11 @@ use crate::accounts::tokens::Tokens;
 use crate::clock::NodeClock;
 use crate::config::Config;
 use crate::health::HealthWatch;
+use crate::hub::{ChannelKey, Except, Hub};
 use crate::monitoring::metrics::Metrics;
 use crate::online::people::People;
 use crate::online::presence::{Notice, SessionId};
 use crate::room_access::{RoomAccess, SharedRooms};
-use crate::rooms::{ChannelKey, Except, Hub};
 use crate::store::{Clock, RoomIndex, SoftRow, Store, StoreError, WriteReceipt};
 use crate::support::warning_limiter::Warnings;
 
@@ -234,7 +234,7 @@ impl Shared {
 
     /// Locks the online users and their names. Hold the lock only for a moment, and take it before any lock of the hub
     /// (which owns the rooms' ring buffers), never after it.
-    pub fn people(&self) -> std::sync::MutexGuard<'_, People> {
+    pub fn lock_people(&self) -> std::sync::MutexGuard<'_, People> {
         lock(&self.people)
     }
 
@@ -268,7 +268,7 @@ impl Shared {
         change: impl FnOnce(&mut People) -> (T, Vec<Notice>),
         look: impl FnOnce(&People, T) -> U,
     ) -> U {
-        let mut people = self.people();
+        let mut people = self.lock_people();
         let (result, notices) = change(&mut people);
         for notice in &notices {
             self.send_notice(notice);

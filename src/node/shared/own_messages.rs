@@ -142,7 +142,7 @@ async fn app_name(shared: &Shared) -> Result<UserName, Refusal> {
     let uid = &*ALARMS_APP;
     if let Some(name) = shared
         .accounts
-        .look(|accounts| accounts.get(uid)?.name.clone())
+        .read(|accounts| accounts.get(uid)?.name.clone())
     {
         return Ok(name);
     }

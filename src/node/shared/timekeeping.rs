@@ -35,7 +35,7 @@ impl Shared {
         self.expiry_time().is_none()
             && self
                 .accounts
-                .look(|accounts| accounts.has_only_expired(uid))
+                .read(|accounts| accounts.has_only_expired(uid))
     }
 
     /// Ends the pause after a step of the clock, on all nodes in reach whose time is about `time`.

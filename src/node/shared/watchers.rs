@@ -9,8 +9,8 @@ use chat_protocol::requests::{Person, ThreadState};
 use chat_protocol::{MessageId, RoomKey, RoomName, ServerFrame, Uid};
 
 use super::Shared;
+use crate::hub::{ChannelKey, RingLine};
 use crate::online::presence::Notice;
-use crate::rooms::{ChannelKey, RingLine};
 
 /// Maximum people whom one user watches. A client begins anew long before, so this serves several devices.
 const WATCHED_MAX: usize = 1_000;
@@ -278,7 +278,7 @@ impl Shared {
     pub(crate) fn has_session_in(&self, uid: &Uid, room: &RoomKey) -> bool {
         match room {
             RoomKey::Room(name) => self
-                .people()
+                .lock_people()
                 .presence
                 .rooms_of(uid)
                 .any(|open| open == name),

@@ -15,9 +15,9 @@ use chat_protocol::server::Gap;
 use chat_protocol::{RoomKey, ServerFrame, Uid, VersionVector};
 use futures_util::stream::{self, BoxStream, StreamExt};
 
+use crate::hub::{Channel, ChannelKey, Cursor, RingLine, SubscriptionId, Subscriptions, render};
 use crate::monitoring::metrics::GaugeGuard;
 use crate::online::people::RoomView;
-use crate::rooms::{Channel, ChannelKey, Cursor, RingLine, SubscriptionId, Subscriptions, render};
 use crate::shared::Shared;
 use crate::store::{Replay, StoreError};
 
@@ -166,7 +166,7 @@ impl ReplayTask {
             ChannelKey::Private(private) => {
                 let earlier = self
                     .shared
-                    .people()
+                    .lock_people()
                     .names
                     .earlier_rooms(&private.room)
                     .to_vec();
@@ -185,7 +185,7 @@ impl ReplayTask {
     }
 
     async fn direct_rooms(&self, uid: Uid) -> Result<Vec<RoomKey>, StoreError> {
-        let users = self.shared.people().identities(&uid);
+        let users = self.shared.lock_people().identities(&uid);
         let read = self.shared.store.read(move |reader| {
             let mut rooms = BTreeSet::new();
             for uid in &users {
@@ -242,7 +242,7 @@ impl ReplayTask {
     fn user_list_line(&self) -> Option<RingLine> {
         let name = self.channel.key.room()?;
         let label = self.channel.key.room_label()?;
-        let frame = self.shared.people().present(name, label);
+        let frame = self.shared.lock_people().present(name, label);
         Some(RingLine::passing(frame.encode(), None))
     }
 

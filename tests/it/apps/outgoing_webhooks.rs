@@ -122,7 +122,7 @@ async fn wait_for_marker(node: &Node, sent: &Value) {
     wait_until("the marker covers the message", async || {
         let webhook = shared
             .accounts
-            .look(|accounts| accounts.forwards.first().cloned());
+            .read(|accounts| accounts.forwards.first().cloned());
         let Some((_, webhook)) = webhook else {
             return false;
         };

@@ -181,7 +181,7 @@ async fn direct_messages_reach_users_on_another_node() {
     let mut bob = two.user("bob").await;
     wait_until("alice can be reached from n2", async || {
         let people = two.node.shared();
-        people.people().presence.faces().count() == 2
+        people.lock_people().presence.faces().count() == 2
     })
     .await;
     bob.say("@alice", "psst").await;

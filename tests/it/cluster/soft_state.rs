@@ -72,7 +72,7 @@ async fn users_connected_before_the_nodes_linked_become_visible_to_each_other() 
     assert_eq!(joined["user"]["uid"], bob.uid());
     let mut carol = three.user("carol").await;
     wait_until("n3 has both", async || {
-        three.node.shared().people().presence.faces().count() == 3
+        three.node.shared().lock_people().presence.faces().count() == 3
     })
     .await;
     carol.join("lobby").await;
@@ -122,7 +122,7 @@ async fn names_are_reserved_on_all_nodes_and_tokens_work_on_any_node() {
     let (one, two) = linked_pair().await;
     let mut alice = one.user_in("alice", "lobby").await;
     wait_until("n2 has heard of alice", async || {
-        two.node.shared().people().presence.faces().count() == 1
+        two.node.shared().lock_people().presence.faces().count() == 1
     })
     .await;
     let mut other = Client::connect(two.node.listen).await;
@@ -173,7 +173,7 @@ async fn a_name_claimed_on_both_sides_of_a_partition_stays_with_the_earlier_clai
     let mut carol = three.user("carol").await;
     wait_until("n3 shows both names", async || {
         let shared = three.node.shared();
-        let people = shared.people();
+        let people = shared.lock_people();
         let faces = people.presence.faces().map(|f| f.name.as_str().to_owned());
         let mut names: Vec<_> = faces.collect();
         names.sort();

@@ -87,7 +87,7 @@ async fn closing_lists_recent_guests_and_names_nodes_that_are_down() {
     sign_in(&mut one.connect().await, json!({"token": token})).await;
     drop(early);
     wait_until("early has left", async || {
-        !one.node.shared().people().presence.is_here(&uid)
+        !one.node.shared().lock_people().presence.is_here(&uid)
     })
     .await;
     let _late = one.user("late").await;

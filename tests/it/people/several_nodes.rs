@@ -57,7 +57,7 @@ async fn a_removed_person_loses_browser_telnet_script_and_a_session_that_is_just
     let line = format!("/code {}\n", code["ticket"].as_str().unwrap());
     telnet.write_all(line.as_bytes()).await.unwrap();
     wait_until("bob is at telnet", async || {
-        let people = three.node.shared().people();
+        let people = three.node.shared().lock_people();
         people
             .presence
             .is_local(&chat_protocol::Uid::parse(&script.uid()).unwrap())

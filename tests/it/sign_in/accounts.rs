@@ -424,7 +424,7 @@ async fn a_user_takes_another_name_and_everybody_sees_it() {
     let mut alice = one.user_in("alice", "lobby").await;
     let mut bob = two.user_in("bob", "lobby").await;
     wait_until("alice sees bob", async || {
-        let people = one.node.shared().people();
+        let people = one.node.shared().lock_people();
         people
             .presence
             .total(&chat_protocol::RoomName::parse("lobby").unwrap())

@@ -41,7 +41,7 @@ async fn history(client: &mut Client, room: &str) -> Value {
 async fn wait_until_gone(node: &ClusterNode, uid: &str) {
     let uid = chat_protocol::Uid::parse(uid).unwrap();
     wait_until("the guest has left", async || {
-        !node.node.shared().people().presence.is_here(&uid)
+        !node.node.shared().lock_people().presence.is_here(&uid)
     })
     .await;
 }
@@ -190,7 +190,7 @@ async fn a_copied_token_takes_nothing_away_from_the_guests_owner() {
     let uid = chat_protocol::Uid::parse(&owner.uid()).unwrap();
     drop(owner);
     wait_until("carol has left", async || {
-        !node.node.shared().people().presence.is_here(&uid)
+        !node.node.shared().lock_people().presence.is_here(&uid)
     })
     .await;
     assert_eq!(texts(&history(&mut thief, "@bob").await), [""; 0]);

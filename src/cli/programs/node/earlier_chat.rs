@@ -35,7 +35,7 @@ pub(super) async fn leave_marker(nodes: &[Node]) {
     };
     loop {
         let revision = node.accounts.revision();
-        if node.accounts.look(Accounts::has_owner) {
+        if node.accounts.read(Accounts::has_owner) {
             break;
         }
         node.accounts.changed_since(revision).await;

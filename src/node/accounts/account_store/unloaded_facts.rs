@@ -83,7 +83,7 @@ impl AccountStore {
 
     /// Returns an urgent message of any age.
     pub(crate) async fn urgent(&self, id: &MessageId) -> Result<Option<Urgent>, StoreError> {
-        let loaded = self.look(|accounts| accounts.urgent.get(id).cloned());
+        let loaded = self.read(|accounts| accounts.urgent.get(id).cloned());
         let stubs = self.stubs_of(id);
         let store = lock(&self.unloaded).store.clone();
         let Some(store) = store.filter(|_| loaded.is_none() && !stubs.is_empty()) else {
@@ -101,7 +101,7 @@ impl AccountStore {
         reader: &Reader,
         id: &MessageId,
     ) -> Result<Option<Urgent>, StoreError> {
-        match self.look(|accounts| accounts.urgent.get(id).cloned()) {
+        match self.read(|accounts| accounts.urgent.get(id).cloned()) {
             None => reload_urgent(reader, id, self.stubs_of(id)),
             loaded => Ok(loaded),
         }
@@ -219,13 +219,13 @@ mod tests {
         let later = Ts(START.0 + 2 * LOADED_US);
         let facts = running.missing_from(&nothing, 9);
         let urgent = running
-            .look(|it| it.urgent.get(&resolved).cloned())
+            .read(|it| it.urgent.get(&resolved).cloned())
             .unwrap();
 
         running.unload_resolved(later).await;
         for accounts in [running, AccountStore::load_recent(&store, later).unwrap()] {
             assert_eq!(
-                accounts.look(|it| [&open, &resolved].map(|id| it.urgent.get(id).is_some())),
+                accounts.read(|it| [&open, &resolved].map(|id| it.urgent.get(id).is_some())),
                 [true, false]
             );
             assert!(accounts.lacks_unloaded(&nothing, 9));

@@ -287,10 +287,10 @@ async fn dial(shared: Arc<LinksState>, address: String) {
             | LinkError::Duplicate(_)
             | LinkError::OriginChanged
     ) {
-        shared.address_book().set_accepting(&address, false);
+        shared.lock_address_book().set_accepting(&address, false);
     }
     let stranger = if vain.is_other_cluster() {
-        shared.address_book().mark_other_cluster(&address)
+        shared.lock_address_book().mark_other_cluster(&address)
     } else {
         None
     };
@@ -308,7 +308,7 @@ async fn dial(shared: Arc<LinksState>, address: String) {
     if vain.is_refusal() && !matches!(vain, LinkError::Timeout) {
         shared.report_refused(&address, &vain.with_advice());
     } else if matches!(vain, LinkError::Connect(_))
-        && shared.address_book().is_named(&address)
+        && shared.lock_address_book().is_named(&address)
         && shared.warnings.should_warn(&address)
     {
         tracing::warn!(address, reason = %vain, "no node answers there yet; still trying");
@@ -322,7 +322,9 @@ async fn connect(
 ) -> Result<handshake::OpenedLink, LinkError> {
     let connected = timeout(shared.timing.handshake, dial::connect(address)).await;
     let is_accepting = matches!(connected, Ok(Ok(_)));
-    shared.address_book().set_accepting(address, is_accepting);
+    shared
+        .lock_address_book()
+        .set_accepting(address, is_accepting);
     let socket = connected
         .map_err(|_| LinkError::Timeout)?
         .map_err(LinkError::Connect)?;
@@ -346,8 +348,8 @@ impl LinksState {
 
     /// Empty ports of this machine are no reason to hurry, because a node that starts there dials by itself.
     fn misses_node(&self) -> bool {
-        let table = self.table();
-        self.address_book().entries.values().any(|entry| {
+        let table = self.lock_table();
+        self.lock_address_book().entries.values().any(|entry| {
             let is_expected = entry.source != DialSource::Searched
                 || matches!(entry.identity, PeerIdentity::Node(_));
             is_expected && !entry.is_stale() && entry.is_needed(|origin| table.has_origin(origin))
@@ -355,8 +357,8 @@ impl LinksState {
     }
 
     fn take_due_addresses(&self) -> Vec<String> {
-        let table = self.table();
-        self.address_book()
+        let table = self.lock_table();
+        self.lock_address_book()
             .take_due(Instant::now(), |origin| table.has_origin(origin))
     }
 
@@ -364,7 +366,7 @@ impl LinksState {
         // Multiply the pause by 0.5 to 1.5, so that two nodes do not keep dialing each other at the same time.
         let jitter =
             0.5 + f64::from(getrandom::u32().unwrap_or(u32::MAX / 2)) / f64::from(u32::MAX);
-        self.address_book()
+        self.lock_address_book()
             .record_attempt(address, Instant::now(), vain, jitter);
         self.undialed
             .send_if_modified(|waiting| waiting.remove(address));

@@ -156,7 +156,9 @@ pub async fn open(
         LinkError::Probe(error)
     })?;
     lock(&shared.stalls).clear(&hello.node);
-    let again = shared.table().has_run(&hello.origin, hello.incarnation);
+    let again = shared
+        .lock_table()
+        .has_run(&hello.origin, hello.incarnation);
     let (id, stop) = admit_link(shared, &side, &ours, &hello)?;
     Ok(OpenedLink {
         id,
@@ -269,7 +271,7 @@ fn admit_link(
     let id = shared.next_link_id();
     let stop = shared.stop.child_token();
     {
-        let mut table = shared.table();
+        let mut table = shared.lock_table();
         // The origin in this node's `Hello` may be outdated, so check it while the table is locked. `Links::renew`
         // first changes the origin and then ends all links in the table. So a link that announced the old origin is
         // either refused here or ended by `renew`.
@@ -281,7 +283,7 @@ fn admit_link(
         }
     }
     shared.learn(std::iter::once(&hello.peer_address).chain(&hello.known));
-    shared.address_book().set_identity(
+    shared.lock_address_book().set_identity(
         &hello.peer_address,
         PeerIdentity::Node(hello.origin.clone()),
     );

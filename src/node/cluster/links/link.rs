@@ -71,15 +71,15 @@ pub async fn run(shared: Arc<LinksState>, opened: OpenedLink) {
             write_until_stopped(&shared, write, outbox, &stop),
             reader.read_until_end(read)
         );
-        shared.table().remove(id);
+        shared.lock_table().remove(id);
         shared.dial_wanted.notify_one();
-        if shared.table().has_run(&origin, incarnation) {
+        if shared.lock_table().has_run(&origin, incarnation) {
             tracing::debug!(node, "another connection to the node has replaced this one");
         } else {
             tracing::info!(node, reason = %ended, "link ended");
         }
     }
-    shared.table().remove(id);
+    shared.lock_table().remove(id);
     shared.dial_wanted.notify_one();
     // Send this event even if the link was told to stop: the driver, which receives the events, ends only after it has
     // got the `Down` event of every link.

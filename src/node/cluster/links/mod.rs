@@ -164,7 +164,7 @@ impl Links {
     /// An address is dialed again once a peer lists it.
     pub(crate) fn stop_dialing(&self, addresses: &[SocketAddr]) {
         for address in addresses {
-            self.shared.address_book().remove(&address.to_string());
+            self.shared.lock_address_book().remove(&address.to_string());
         }
     }
 
@@ -210,10 +210,10 @@ impl Links {
             .iter()
             .partition(|address| address.parse::<SocketAddr>().is_ok());
         for address in addresses {
-            shared.address_book().add(address, DialSource::Named);
+            shared.lock_address_book().add(address, DialSource::Named);
         }
         for name in &names {
-            shared.address_book().add_name(name);
+            shared.lock_address_book().add_name(name);
         }
         for port in search
             .ports
@@ -221,12 +221,14 @@ impl Links {
             .filter(|port| **port != peer_address.port())
         {
             let address = format!("127.0.0.1:{port}");
-            shared.address_book().add(&address, DialSource::Searched);
+            shared
+                .lock_address_book()
+                .add(&address, DialSource::Searched);
         }
         shared.learn(&search.known);
         shared
             .undialed
-            .send_replace(shared.address_book().addresses());
+            .send_replace(shared.lock_address_book().addresses());
         let tasks = &shared.tasks;
         tasks.spawn_boxed(listen::accept_all(shared.clone(), listener));
         tasks.spawn_boxed(dial::dial_all(shared.clone()));
@@ -256,7 +258,7 @@ impl Links {
             is_trying: !self.shared.undialed.borrow().is_empty(),
             ..PeerSearch::default()
         };
-        let findings = self.shared.address_book().findings();
+        let findings = self.shared.lock_address_book().findings();
         let findings = findings.into_iter();
         let open = findings.filter(|(node, _)| !node.as_ref().is_some_and(&is_heard));
         open.fold(start, |all, (_, found)| all.and(found))
@@ -276,22 +278,22 @@ impl Links {
     /// and this node's `Hello` frames tell the peers the new name.
     pub fn renew(&self, origin: Origin) {
         *lock(&self.shared.origin) = origin;
-        self.shared.table().end_all();
+        self.shared.lock_table().end_all();
     }
 
     /// Returns the addresses of the linked nodes.
     pub fn addresses(&self) -> Vec<String> {
-        self.shared.table().addresses()
+        self.shared.lock_table().addresses()
     }
 
     pub fn end(&self, link: LinkId) {
-        self.shared.table().end(link);
+        self.shared.lock_table().end(link);
     }
 
     /// Ends the links to the node with this name and opens no new ones. Tests use this to simulate a broken network.
     pub fn cut(&self, node: &str) {
         lock(&self.shared.cut_nodes).insert(node.to_owned());
-        self.shared.table().end_node(node);
+        self.shared.lock_table().end_node(node);
     }
 
     /// Allows links to the node with this name again, after `cut` has forbidden them.
@@ -313,12 +315,12 @@ impl Links {
 }
 
 impl LinksState {
-    fn table(&self) -> MutexGuard<'_, LinkTable> {
+    fn lock_table(&self) -> MutexGuard<'_, LinkTable> {
         lock(&self.table)
     }
 
     /// Locks the address book. Code that needs this lock and the lock of `table` must lock `table` first.
-    fn address_book(&self) -> MutexGuard<'_, AddressBook> {
+    fn lock_address_book(&self) -> MutexGuard<'_, AddressBook> {
         lock(&self.address_book)
     }
 
@@ -349,7 +351,7 @@ impl LinksState {
             time: self.me.clock.own(),
             server: self.me.server.to_owned(),
             started: self.me.started,
-            known: self.table().addresses(),
+            known: self.lock_table().addresses(),
             facts: true,
         }
     }
@@ -357,13 +359,13 @@ impl LinksState {
     /// Records the node that responded at the dialed address.
     fn set_identity(&self, side: &LinkDirection, who: PeerIdentity) {
         if let LinkDirection::Dialed { address } = side {
-            self.address_book().set_identity(address, who);
+            self.lock_address_book().set_identity(address, who);
         }
     }
 
     fn learn<'a>(&self, addresses: impl IntoIterator<Item = &'a String>) {
         let ours = self.peer_address.to_string();
-        let mut book = self.address_book();
+        let mut book = self.lock_address_book();
         for address in addresses {
             if *address != ours {
                 book.add(address, DialSource::Learned);

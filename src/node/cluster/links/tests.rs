@@ -423,7 +423,7 @@ async fn a_node_of_another_cluster_on_a_searched_port_causes_no_warning() {
     let known = other
         .links
         .shared
-        .address_book()
+        .lock_address_book()
         .mark_other_cluster(&one.address.to_string());
     assert_eq!(known, Some(false), "it was told of already");
     assert!(one.events.try_recv().is_err() && other.events.try_recv().is_err());

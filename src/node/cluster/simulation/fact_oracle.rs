@@ -79,7 +79,7 @@ impl FactOracle {
         self.revisions[node] = revision;
         self.stored[node] = accounts.held();
         let facts = all_facts(accounts);
-        for violation in accounts.look(|it| access::violations(&facts, it)) {
+        for violation in accounts.read(|it| access::violations(&facts, it)) {
             self.report(format!("on n{node}, {violation}"));
         }
         for uid in wrongly_let_in(accounts) {
@@ -127,7 +127,7 @@ impl FactOracle {
             if all_facts(store) != facts {
                 wrong.push(format!("n{node} and n0 have different facts"));
             }
-            let differs = || stores[0].look(|first| store.look(|accounts| accounts != first));
+            let differs = || stores[0].read(|first| store.read(|accounts| accounts != first));
             if node > 0 && differs() {
                 wrong.push(format!("n{node} and n0 have different accounts"));
             }
@@ -147,7 +147,7 @@ impl FactOracle {
                 wrong.push(format!("a confirmed fact is lost: {fact:?}"));
             }
         }
-        let void = stores[0].look(|accounts| accounts.void().to_vec());
+        let void = stores[0].read(|accounts| accounts.void().to_vec());
         wrong.extend(wrongly_counted(&facts, &void));
         wrong
     }
@@ -165,13 +165,13 @@ fn wrongly_let_in(accounts: &AccountStore) -> Vec<Uid> {
         _ => None,
     };
     let mut out = who_is_out(accounts, is_out);
-    accounts.look(|accounts| out.retain(|uid| !accounts.is_removed(uid)));
+    accounts.read(|accounts| out.retain(|uid| !accounts.is_removed(uid)));
     out
 }
 
 /// Returns the rooms that cannot be reached by one of their names, with that name. Two rooms with one name are among them.
 fn wrong_names(accounts: &AccountStore) -> Vec<(RoomName, RoomName)> {
-    accounts.look(|accounts| {
+    accounts.read(|accounts| {
         let names = &accounts.room_names;
         let mut wrong = Vec::new();
         for room in ROOM_NAMES.map(|name| RoomName::parse(name).unwrap()) {
@@ -196,7 +196,7 @@ fn wrong_members(accounts: &AccountStore) -> Vec<(RoomName, Uid)> {
         _ => None,
     };
     let mut out = who_is_out(accounts, is_out);
-    accounts.look(|accounts| out.retain(|(room, uid)| accounts.may_see(room, uid)));
+    accounts.read(|accounts| out.retain(|(room, uid)| accounts.may_see(room, uid)));
     out
 }
 
@@ -207,7 +207,7 @@ fn who_is_out<T: PartialEq>(
     is_out: impl Fn(&Change) -> Option<(T, bool)>,
 ) -> Vec<T> {
     let mut counting = all_facts(accounts);
-    accounts.look(|accounts| {
+    accounts.read(|accounts| {
         let is_void = |fact: &Arc<Fact>| accounts.void().iter().any(|void| Arc::ptr_eq(void, fact));
         counting.retain(|fact| !is_void(fact));
     });

@@ -43,7 +43,7 @@ async fn a_wrong_password_or_code_counts_as_a_guess_and_the_right_one_ends_the_c
         }
     }
     let accounts = &team.node.shared.accounts;
-    let salt = accounts.look(|it| it.second_factor(&gus).unwrap().salt.clone());
+    let salt = accounts.read(|it| it.second_factor(&gus).unwrap().salt.clone());
     let codes = NameKey::from(format!("={gus} {salt}"));
     for (code, is_wrong) in [("none", true), ("$TOTP", true), ("$RECOVERY", false)] {
         let request = format!(r#"second_factor "action":"off","code":"{code}""#);

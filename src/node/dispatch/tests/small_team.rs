@@ -146,7 +146,7 @@ impl SmallTeam {
                     uid: uid(who),
                     name: UserName::parse(who).unwrap(),
                     signed_in_at: None,
-                    password_at: shared.accounts.look(|it| it.password_at(&uid(who))),
+                    password_at: shared.accounts.read(|it| it.password_at(&uid(who))),
                     rooms: Vec::new(),
                 });
                 let request = SignIn {

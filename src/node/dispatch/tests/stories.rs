@@ -121,7 +121,7 @@ impl SmallTeam {
         // The node's job would otherwise store these during a later step.
         people::store_stricter_outcomes(&self.node.shared).await;
         let accounts = &self.node.shared.accounts;
-        for fact in accounts.look_at_facts(|it| it.all()[before..].to_vec()) {
+        for fact in accounts.read_facts(|it| it.all()[before..].to_vec()) {
             let fact = json!(*fact);
             for ticket in items(&fact["changes"]).filter(|it| it["kind"] == "ticket") {
                 self.variables
@@ -149,7 +149,7 @@ impl SmallTeam {
     }
 
     fn fact_count(&self) -> usize {
-        self.node.shared.accounts.look_at_facts(|it| it.all().len())
+        self.node.shared.accounts.read_facts(|it| it.all().len())
     }
 
     /// Leaves out the owner, who also gets the machine's alarms.

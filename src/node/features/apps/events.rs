@@ -65,7 +65,7 @@ pub(super) async fn events(
     let uid = &context.user.uid;
     let token_made_at = shared
         .accounts
-        .look(|accounts| Some(accounts.app_account(uid)?.token_made_at()));
+        .read(|accounts| Some(accounts.app_account(uid)?.token_made_at()));
     let token_made_at = token_made_at.ok_or_else(no_app)?;
     let progress = save_app_progress(shared, uid, &done.unwrap_or_default());
     let replay_from = Ts(shared.now().0 - APP_REPLAY_MINUTES * 60_000_000);
@@ -160,7 +160,7 @@ impl EventPage {
         let RoomKey::Room(room) = &event.room else {
             return false;
         };
-        self.shared.accounts.look(|accounts| {
+        self.shared.accounts.read(|accounts| {
             accounts
                 .app_account(&self.app)
                 .is_some_and(|app| app.got_room_after(room, event.ts))

@@ -31,7 +31,7 @@ pub async fn watch_rates(shared: Arc<Shared>) {
         }
         let limited = lock(&shared.apps().limits).limited(now);
         let alarms = limited.iter().take(ALARMS_MAX).map(|(app, rejected)| {
-            let name = shared.accounts.look(|accounts| accounts.name_of(app));
+            let name = shared.accounts.read(|accounts| accounts.name_of(app));
             let text = format!("the app {name} has hit its rate limit, so its messages may be missing (rejected so far: {rejected})");
             Alarm::new(AlarmKind::AppRateLimited, text).about(name)
         });

@@ -19,7 +19,7 @@ pub(super) async fn rooms(
     let uid = &context.user.uid;
     let Rights::App { rooms, read } = shared
         .accounts
-        .look(|accounts| crate::session::rights::rights_of(accounts, uid))
+        .read(|accounts| crate::session::rights::rights_of(accounts, uid))
     else {
         return Err(no_app().into());
     };
@@ -84,7 +84,7 @@ pub(super) async fn roles(
     let people = people::find_users(context, request::FindUsers { users, watch: None })
         .await?
         .people;
-    Ok(context.shared.accounts.look(|accounts| {
+    Ok(context.shared.accounts.read(|accounts| {
         let at_least = |rank| {
             let users = people.iter().map(|person| person.uid.clone());
             users
@@ -105,7 +105,7 @@ pub(super) async fn names(
     let names = context
         .shared
         .accounts
-        .look(|accounts| accounts.bots_seen_by(&context.user.uid));
+        .read(|accounts| accounts.bots_seen_by(&context.user.uid));
     Ok(answer::Bots { names })
 }
 

@@ -77,7 +77,7 @@ pub(super) async fn make(
     }
     let is_new = known.is_none();
     let maker_of = |uid| {
-        shared.accounts.look(|accounts| {
+        shared.accounts.read(|accounts| {
             accounts
                 .get(uid)?
                 .app
@@ -136,7 +136,7 @@ pub(super) fn check_keeps_hidden_rooms(
     app: &Uid,
     new_rooms: &[RoomName],
 ) -> Result<(), Refusal> {
-    let (name, rooms) = shared.accounts.look(|accounts| {
+    let (name, rooms) = shared.accounts.read(|accounts| {
         let working = accounts.app_account(app).filter(|app| app.has_token());
         (
             accounts.name_of(app),
@@ -174,7 +174,7 @@ pub(super) async fn check_may_take_over(
     let is_maker = |own: &Uid| {
         shared
             .accounts
-            .look(|accounts| accounts.maker_or_self(app) == own)
+            .read(|accounts| accounts.maker_or_self(app) == own)
     };
     let asked = app.clone();
     if actor.uid().is_none_or(is_maker)
@@ -215,7 +215,7 @@ pub(super) async fn revoke(
     let uid = find_app(shared, actor, name)?
         .ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, format!("there is no app {name}")))?;
     // No limit refuses a revocation, so a repeated one must store nothing.
-    let is_revoked = shared.accounts.look(|accounts| {
+    let is_revoked = shared.accounts.read(|accounts| {
         let app = accounts.get(&uid).and_then(|account| account.app.as_ref());
         app.is_some_and(|app| !app.has_token())
     });
@@ -242,7 +242,7 @@ pub(crate) fn app_of_token(
         Refusal::new(ErrorCode::BadToken, message)
     })?;
     let mut hashes = hashes_of(shared, &code).map(TokenId);
-    let found = shared.accounts.look(|accounts| {
+    let found = shared.accounts.read(|accounts| {
         let uid = hashes.find_map(|id| accounts.app(&id))?;
         let name = accounts.get(uid)?.name.clone()?;
         Some((uid.clone(), name))
@@ -259,7 +259,7 @@ pub(crate) fn find_app(
     actor: &Actor,
     name: &UserName,
 ) -> Result<Option<Uid>, Refusal> {
-    let app = shared.accounts.look(|accounts| {
+    let app = shared.accounts.read(|accounts| {
         let uid = accounts.holder(&name.key())?;
         let maker = accounts.get(uid)?.app.as_ref()?.maker.clone();
         Some((uid.clone(), maker))

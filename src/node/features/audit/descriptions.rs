@@ -230,7 +230,7 @@ fn describe_room_access(
 fn room_name_at(shared: &Shared, room: &RoomName, time: Ts) -> String {
     shared
         .accounts
-        .look(|accounts| accounts.room_names.name_at(room, time).to_string())
+        .read(|accounts| accounts.room_names.name_at(room, time).to_string())
 }
 
 fn utc_text(time: Ts) -> String {

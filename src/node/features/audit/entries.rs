@@ -80,7 +80,7 @@ pub(super) fn page(
     };
     let limit = limit.unwrap_or(ENTRIES).clamp(1, AUDIT_PAGE_MAX);
     let facts = shared.accounts.facts_before(before.unwrap_or(Ts(i64::MAX)));
-    let void = shared.accounts.look(|accounts| accounts.void().to_vec());
+    let void = shared.accounts.read(|accounts| accounts.void().to_vec());
     let tickets = tickets_for_others(&facts);
     let mut entries = Vec::new();
     let mut more = false;
@@ -115,7 +115,7 @@ fn managed_room(shared: &Shared, actor: &Actor, room: &RoomRef) -> Result<RoomNa
     let RoomKey::Room(name) = shared.access().find_room(room, uid)? else {
         return Err(managers_only());
     };
-    let is_manager = shared.accounts.look(|accounts| {
+    let is_manager = shared.accounts.read(|accounts| {
         let private = accounts.rooms.get(&name);
         private.is_some_and(|private| private.is_manager(uid))
     });
@@ -163,7 +163,7 @@ fn describe_ticket_use(shared: &Shared, id: &TicketId, tickets: &Tickets<'_>) ->
             inviter: creator,
             team_link: shared
                 .accounts
-                .look(|accounts| accounts.team.has_invitation(id)),
+                .read(|accounts| accounts.team.has_invitation(id)),
         },
         _ => Decision::PasswordCodeUsed { creator },
     })
@@ -228,7 +228,7 @@ fn entry(
     void: bool,
 ) -> Option<AuditRecord> {
     let name_of = |uid: &Uid| {
-        let people = shared.people();
+        let people = shared.lock_people();
         people
             .name(uid)
             .map_or_else(|| format!("={uid}"), ToString::to_string)
@@ -300,6 +300,6 @@ fn claimed_name(shared: &Shared, fact: &Fact, uid: &Uid) -> Option<String> {
         .any(|change| matches!(change, Change::Password { .. }));
     let name = shared
         .accounts
-        .look(|accounts| Some(accounts.imported.get(uid)?.name.to_string()));
+        .read(|accounts| Some(accounts.imported.get(uid)?.name.to_string()));
     name.filter(|_| is_first)
 }

@@ -23,7 +23,7 @@ struct ImportedPlace {
 pub(super) async fn all(shared: &Shared) -> Result<Vec<ExportedRoom>, StoreError> {
     for uid in shared
         .accounts
-        .look(|accounts| Vec::from_iter(accounts.externals().map(|(uid, _)| uid.clone())))
+        .read(|accounts| Vec::from_iter(accounts.externals().map(|(uid, _)| uid.clone())))
     {
         people::read_shared_rooms(shared, Some(&uid)).await?;
     }
@@ -42,7 +42,7 @@ pub(super) async fn all(shared: &Shared) -> Result<Vec<ExportedRoom>, StoreError
             RoomKey::Room(name) => RoomKey::Room(
                 shared
                     .accounts
-                    .look(|accounts| accounts.imported.shown_room(name).clone()),
+                    .read(|accounts| accounts.imported.shown_room(name).clone()),
             ),
             // Reminders and alarms are about this chat, and link to it.
             RoomKey::Direct(one, other) if [one, other].contains(&&*ALARMS_APP) => continue,
@@ -56,7 +56,7 @@ pub(super) async fn all(shared: &Shared) -> Result<Vec<ExportedRoom>, StoreError
     let decided = shared.accounts.decided_here();
     let mut places = shared
         .accounts
-        .look(|accounts| imported_places(accounts, &decided));
+        .read(|accounts| imported_places(accounts, &decided));
     let mut rooms = Vec::new();
     for (key, stored) in shown {
         let mut room = ExportedRoom {
@@ -75,7 +75,7 @@ pub(super) async fn all(shared: &Shared) -> Result<Vec<ExportedRoom>, StoreError
             RoomKey::Direct(one, other) => {
                 room.members = BTreeSet::from([one.clone(), other.clone()]);
                 let is_shut_out = |uid: &&Uid| {
-                    shared.accounts.look(|accounts| {
+                    shared.accounts.read(|accounts| {
                         accounts.is_member(uid) || accounts.external(uid).is_some()
                     }) && !shared.access().may_see(&key, uid)
                 };
@@ -113,7 +113,7 @@ async fn describe(
     } else {
         ExportedKind::Private
     };
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         let Some(private) = accounts.rooms.get(name) else {
             return;
         };

@@ -17,7 +17,7 @@ pub(super) async fn begin(shared: &Shared) -> Result<ExportedTeam, Refusal> {
         .await?;
     let time = shared.now().max(entry.ts);
     let rooms = rooms::all(shared).await?;
-    let mut users = shared.accounts.look(|accounts| {
+    let mut users = shared.accounts.read(|accounts| {
         BTreeSet::from_iter(
             accounts
                 .members()
@@ -36,7 +36,7 @@ pub(super) async fn begin(shared: &Shared) -> Result<ExportedTeam, Refusal> {
 
 /// Returns the account to which a guest has moved, or that has claimed an imported person.
 pub(super) fn present_account(shared: &Shared, uid: &Uid) -> Uid {
-    let people = shared.people();
+    let people = shared.lock_people();
     people
         .names
         .successor(uid, &people.presence)
@@ -46,8 +46,8 @@ pub(super) fn present_account(shared: &Shared, uid: &Uid) -> Uid {
 
 /// `written_as` stands in for the name of a guest whom the node has forgotten.
 pub(super) fn person(shared: &Shared, uid: &Uid, written_as: Option<&str>) -> ExportedPerson {
-    let name = shared.people().name(uid).map(ToString::to_string);
-    shared.accounts.look(|accounts| {
+    let name = shared.lock_people().name(uid).map(ToString::to_string);
+    shared.accounts.read(|accounts| {
         let external = accounts.external(uid);
         let unclaimed = accounts
             .imported

@@ -44,7 +44,7 @@ pub(super) async fn set(
     members.sort_unstable();
     members.dedup();
     let now = chat_protocol::Ts(i64::MAX);
-    let (present, groups) = shared.accounts.look(|accounts| {
+    let (present, groups) = shared.accounts.read(|accounts| {
         (
             accounts.groups.members_at(&name, now).to_vec(),
             accounts.groups.all().count(),
@@ -58,7 +58,7 @@ pub(super) async fn set(
     );
     if shared
         .accounts
-        .look(|accounts| accounts.groups.was_paged(&name))
+        .read(|accounts| accounts.groups.was_paged(&name))
     {
         warnings.extend(device_warnings(shared, &members));
     }
@@ -81,7 +81,7 @@ pub(super) fn check_not_rotating(shared: &Shared, name: &str) -> Result<(), Refu
     let name = name.trim().trim_start_matches('@');
     if !shared
         .accounts
-        .look(|accounts| accounts.groups.rotates(name))
+        .read(|accounts| accounts.groups.rotates(name))
     {
         return Ok(());
     }
@@ -101,7 +101,7 @@ pub(super) fn check_not_needed(shared: &Shared, name: &str) -> Result<(), Refusa
     let now = shared.now();
     let mut users = shared
         .accounts
-        .look(|accounts| accounts.groups.for_paging());
+        .read(|accounts| accounts.groups.for_paging());
     users.retain(|user| {
         let roster = shared.paging().roster(user);
         let rotations = roster.schedule().rotations_since(now);
@@ -136,7 +136,7 @@ fn find_members(shared: &Shared, users: &[UserRef]) -> Result<(Vec<Uid>, Vec<Str
         let (uid, name) = find_person(shared, user)?;
         // A list of only banned people is an error, and does not remove the group.
         let is_last_one = banned.len() + 1 == users.len();
-        if shared.accounts.look(|accounts| accounts.is_banned(&uid)) && !is_last_one {
+        if shared.accounts.read(|accounts| accounts.is_banned(&uid)) && !is_last_one {
             banned.push(name.to_string());
         } else {
             members.push(find_recipient(shared, user)?);
@@ -173,7 +173,7 @@ pub(crate) fn check_new_group(
 
 /// Returns the frame `groups`. It leaves out the people who are banned.
 pub(crate) fn groups_frame(shared: &Shared) -> answer::Groups {
-    let all: Vec<(String, Vec<Uid>)> = shared.accounts.look(|accounts| {
+    let all: Vec<(String, Vec<Uid>)> = shared.accounts.read(|accounts| {
         let present = |members: &[Uid]| {
             members
                 .iter()
@@ -190,7 +190,7 @@ pub(crate) fn groups_frame(shared: &Shared) -> answer::Groups {
     let groups = all.into_iter().map(|(name, members)| Group {
         rotates: shared
             .accounts
-            .look(|accounts| accounts.groups.rotates(&name))
+            .read(|accounts| accounts.groups.rotates(&name))
             .then_some(true),
         name,
         members: members.iter().map(|uid| shared.named_user(uid)).collect(),

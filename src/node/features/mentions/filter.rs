@@ -34,17 +34,17 @@ impl MessageFilter {
     }
 
     pub(crate) fn of_user(shared: &Shared, uid: &Uid) -> MessageFilter {
-        let settings = shared.accounts.look(|accounts| accounts.settings(uid));
+        let settings = shared.accounts.read(|accounts| accounts.settings(uid));
         let ignored = settings.ignore.unwrap_or_default();
         let ignored_names = ignored.iter().filter_map(|ignored| ignored.name.as_ref());
-        let identities = shared.people().identities(uid);
+        let identities = shared.lock_people().identities(uid);
         MessageFilter {
             identities,
             folds_replies: false,
             names: mention_names(shared, uid),
             groups: shared
                 .accounts
-                .look(|accounts| accounts.groups.of_user(uid)),
+                .read(|accounts| accounts.groups.of_user(uid)),
             bare_names: !settings.needs_at_sign,
             keywords: settings.words.unwrap_or_default(),
             ignored_names: ignored_names.map(UserName::key).collect(),

@@ -41,7 +41,7 @@ pub(crate) fn people_added_by_edit(
     let is_by_person = !message.origin.is_of_import()
         && !shared
             .accounts
-            .look(|accounts| accounts.is_app(&message.uid));
+            .read(|accounts| accounts.is_app(&message.uid));
     if !is_by_person {
         return BTreeSet::new();
     }
@@ -55,7 +55,7 @@ pub(crate) fn people_added_by_edit(
 
 /// A group wins against somebody who has taken its name, who could otherwise acknowledge its urgent messages.
 pub(crate) fn people_named(shared: &Shared, word: &str, ts: Ts) -> Vec<Uid> {
-    let mut named = shared.accounts.look(|accounts| {
+    let mut named = shared.accounts.read(|accounts| {
         // A change that a wrong clock has dated in the future has been made already.
         let misdated = accounts
             .groups
@@ -74,7 +74,7 @@ pub(crate) fn people_named(shared: &Shared, word: &str, ts: Ts) -> Vec<Uid> {
 
 /// Names that only look alike lead to the same user, but do not mention them.
 pub(crate) fn user_named(shared: &Shared, word: &str) -> Option<Uid> {
-    let people = shared.people();
+    let people = shared.lock_people();
     let uid = people
         .names
         .resolve(&UserName::parse(word).ok()?, &people.presence)?;
@@ -89,7 +89,7 @@ pub(crate) fn user_named(shared: &Shared, word: &str) -> Option<Uid> {
 pub(crate) fn can_be_notified(shared: &Shared, uid: &Uid, room: &RoomKey) -> bool {
     shared
         .accounts
-        .look(|accounts| !accounts.is_app(uid) && !accounts.is_removed(uid))
+        .read(|accounts| !accounts.is_app(uid) && !accounts.is_removed(uid))
         && shared.access().may_see(room, uid)
 }
 
@@ -101,7 +101,7 @@ pub(crate) fn uncalled_words(
     author: &Uid,
 ) -> Vec<UncalledWord> {
     let is_bot_here = |uid: &Uid| {
-        shared.accounts.look(|accounts| accounts.is_bot(uid)) && shared.access().may_see(room, uid)
+        shared.accounts.read(|accounts| accounts.is_bot(uid)) && shared.access().may_see(room, uid)
     };
     let notifies = |word: &String| {
         group_words().any(|all| all == fold_name(word))
@@ -148,7 +148,7 @@ pub(crate) fn uncalled_words(
 
 /// Returns the people whom the author can mention here, and who have a name that begins with `start`.
 fn full_names_from(shared: &Shared, start: &str, room: &RoomKey, author: &Uid) -> Vec<FullName> {
-    let mut found = shared.accounts.look(|accounts| {
+    let mut found = shared.accounts.read(|accounts| {
         let users = accounts.users_with_prefix(start).take(COMPARED_MAX);
         Vec::from_iter(users.map(|uid| (uid.clone(), accounts.full_name(uid))))
     });
@@ -174,10 +174,10 @@ fn explain_uncalled(
     let mut likely = None;
     let not_notified = |why| format!("@{word} was not notified: {why}");
     let text = match user {
-        Some(uid) if shared.accounts.look(|accounts| accounts.is_app(&uid)) => {
+        Some(uid) if shared.accounts.read(|accounts| accounts.is_app(&uid)) => {
             not_notified("that app cannot read this room")
         }
-        Some(uid) if shared.accounts.look(|accounts| accounts.is_removed(&uid)) => {
+        Some(uid) if shared.accounts.read(|accounts| accounts.is_removed(&uid)) => {
             not_notified("they are no longer in this chat")
         }
         Some(_) => not_notified("they cannot read this room"),
@@ -213,7 +213,7 @@ fn likely_name(shared: &Shared, word: &str, room: &RoomKey, author: &Uid) -> Opt
         }
         similarity + f64::from(parts.any(|part| part == word))
     };
-    let mut similar: Vec<(f64, String, Option<Uid>)> = shared.accounts.look(|accounts| {
+    let mut similar: Vec<(f64, String, Option<Uid>)> = shared.accounts.read(|accounts| {
         // A large chat compares only the names that begin alike.
         let start = match accounts.members().nth(WHOLE_LIST_MAX) {
             Some(_) => word.chars().take(START_CHARS).collect(),
@@ -274,8 +274,8 @@ pub(super) fn mention_names(shared: &Shared, uid: &Uid) -> Vec<String> {
     let now = shared.now();
     let former = shared
         .accounts
-        .look(|accounts| accounts.former_name(uid, now).cloned());
-    let present = shared.people().name(uid).cloned();
+        .read(|accounts| accounts.former_name(uid, now).cloned());
+    let present = shared.lock_people().name(uid).cloned();
     present
         .iter()
         .chain(&former)

@@ -21,7 +21,7 @@ pub(super) async fn words(
         uid,
     );
     // The reasons tell who is in the chat, which an app that only sends may not learn.
-    if shared.accounts.look(|accounts| accounts.is_app(uid)) {
+    if shared.accounts.read(|accounts| accounts.is_app(uid)) {
         for word in &mut words {
             let problem = if word.word.contains(' ') {
                 "is a full name, but a mention ends at the space: use the user name"

@@ -35,7 +35,7 @@ pub(super) async fn history(
     let view = context.view(&room);
     let with = room.other_side(&context.user.uid).map(|uid| OtherSide {
         uid: uid.clone(),
-        here: context.shared.people().presence.is_here(uid),
+        here: context.shared.lock_people().presence.is_here(uid),
     });
     Ok(History {
         with,

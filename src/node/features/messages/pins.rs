@@ -59,7 +59,7 @@ pub(super) async fn unpin(
     if let Some(name) = name.filter(|name| !name.is_of_conversation()) {
         let own = shared
             .accounts
-            .look(|accounts| accounts.with_claimed(&context.user.uid));
+            .read(|accounts| accounts.with_claimed(&context.user.uid));
         let others = users.iter().map(|(uid, _)| uid);
         record_moderation(context, name, others.filter(|uid| !own.contains(uid))).await?;
     }

@@ -76,7 +76,7 @@ fn members(context: &RequestContext, users: &[UserRef]) -> Result<BTreeSet<Uid>,
         .iter()
         .filter_map(|user| context.find_known_user(user).ok());
     let mut people = BTreeSet::from_iter(known.map(|(uid, _)| uid));
-    context.shared.accounts.look(|accounts| {
+    context.shared.accounts.read(|accounts| {
         people.retain(|uid| {
             accounts.is_member(uid) && !accounts.is_app(uid) && !accounts.is_removed(uid)
         });

@@ -64,7 +64,11 @@ impl WriteResponse for TopicSet {
 
     fn reply(self, context: RequestContext, receipt: WriteReceipt, _: u32) -> Reply<TopicChanged> {
         let WriteReceipt { room, place, .. } = receipt;
-        let name = context.shared.people().name(&context.user.uid).cloned();
+        let name = context
+            .shared
+            .lock_people()
+            .name(&context.user.uid)
+            .cloned();
         let changed = TopicChanged {
             room: context.room_label(&room),
             topic: self.0,
@@ -296,7 +300,7 @@ fn claimed_people(context: &RequestContext, body: &Body) -> Vec<Uid> {
         _ => context
             .shared
             .accounts
-            .look(|accounts| accounts.with_claimed(&context.user.uid))
+            .read(|accounts| accounts.with_claimed(&context.user.uid))
             .split_off(1),
     }
 }
@@ -352,10 +356,10 @@ fn check_recipient(context: &RequestContext, room: &RoomKey) -> Result<(), Refus
         return Ok(());
     };
     let is_known = context.shared.access().may_know(other, &context.user.uid);
-    let people = context.shared.people();
+    let people = context.shared.lock_people();
     let reader = people.names.successor(other, &people.presence);
     let reader = reader.unwrap_or(other);
-    let why = context.shared.accounts.look(|accounts| {
+    let why = context.shared.accounts.read(|accounts| {
         match accounts.check_device(reader, DeviceSignIn::default()) {
             // The message waits for the next sign-on.
             Err(SignedOut::Removed) if accounts.has_lapsed(reader) => None,
@@ -441,7 +445,7 @@ async fn delete_of_other<R: WriteResponse>(
         return Err(StoreError::NoSuchMessage.into());
     }
     let author = id.uid();
-    let name = context.shared.people().name(&author).cloned();
+    let name = context.shared.lock_people().name(&author).cloned();
     let name = name.or_else(|| UserName::parse(author.as_str()).ok());
     let (Some(name), RoomKey::Room(room_name)) = (name, room.clone()) else {
         return Err(StoreError::NoSuchMessage.into());
@@ -524,7 +528,7 @@ async fn respond<R: WriteResponse>(
 /// sender to the new account. Each session gets the notice only once for each guest.
 fn successor_notice(context: &RequestContext, room: &RoomKey) -> Option<ServerFrame> {
     let uid = &context.user.uid;
-    let write_to = context.shared.people().successor_room(room, uid)?;
+    let write_to = context.shared.lock_people().successor_room(room, uid)?;
     let is_new = context.user.learn_successor(room.other_side(uid)?);
     is_new.then(|| ServerFrame::Successor {
         room: context.room_label(room),
@@ -540,7 +544,7 @@ fn build_event(
     after: Option<Ts>,
 ) -> Result<NewEvent, Refusal> {
     let uid = context.user.uid.clone();
-    let people = context.shared.people();
+    let people = context.shared.lock_people();
     if context.user.stay == Stay::Brief {
         let now = context.shared.now();
         people.names.still_free(&uid, &people.presence, now)?;

@@ -67,7 +67,7 @@ pub(super) async fn seen(
     let room = existing_room(context, Some(room)).await?;
     let has_targets = shared
         .accounts
-        .look(|accounts| accounts.has_added_targets(uid));
+        .read(|accounts| accounts.has_added_targets(uid));
     if let Some(room) = room.filter(|_| has_targets) {
         // Each other log would add a row on all nodes, and has nothing that is new enough to be sent.
         let since = since.restricted_to(&shared.retirement().shorten(&shared.store.held()));
@@ -83,9 +83,9 @@ pub(super) async fn notify_answer(context: &RequestContext) -> Box<NotifySetting
     let uid = &context.user.uid;
     let lacks_key =
         |accounts: &Accounts| accounts.push_keys().next().is_none() && !accounts.is_guest(uid);
-    if !shared.notifications().options().is_off && shared.accounts.look(lacks_key) {
+    if !shared.notifications().options().is_off && shared.accounts.read(lacks_key) {
         let _alone = shared.redeeming.lock().await;
-        if shared.accounts.look(lacks_key)
+        if shared.accounts.read(lacks_key)
             && let Some(key) = new_push_key()
         {
             let change = Change::PushKey(key);
@@ -146,7 +146,7 @@ fn changed_settings(
     let stored = context
         .shared
         .accounts
-        .look(|accounts| accounts.settings(uid));
+        .read(|accounts| accounts.settings(uid));
     let words = change.words.map(check_keywords).transpose()?;
     let known = stored.ignore.as_deref().unwrap_or_default();
     let ignore = change.ignore.map(|users| ignored(context, users, known));
@@ -209,7 +209,7 @@ fn ignored(
                 let is_guest = context
                     .shared
                     .accounts
-                    .look(|accounts| accounts.is_guest(&uid));
+                    .read(|accounts| accounts.is_guest(&uid));
                 let name = is_guest.then_some(name);
                 Ignored { uid, name }
             }

@@ -21,7 +21,7 @@ pub(crate) async fn send_to_target(
     content: &Content,
     unread: Option<u32>,
 ) -> Result<String, Failure> {
-    let key = shared.accounts.look(|accounts| match &target.address {
+    let key = shared.accounts.read(|accounts| match &target.address {
         TargetAddress::Web { key, .. } => accounts
             .push_keys()
             .find(|known| known.public == *key)
@@ -89,7 +89,7 @@ pub(crate) fn can_be_confirmed(shared: &Shared, target: &Target) -> bool {
 
 /// Leaves out the mail addresses that wait for their code.
 pub(crate) fn usable_targets(shared: &Shared, uid: &Uid) -> Vec<(TargetId, Arc<Target>)> {
-    let mut targets = shared.accounts.look(|accounts| accounts.targets(uid));
+    let mut targets = shared.accounts.read(|accounts| accounts.targets(uid));
     targets.retain(|(_, target)| target.address.awaited_code().is_none());
     targets
 }
@@ -99,7 +99,7 @@ pub(crate) fn sweep_target_problems(shared: &Shared) {
     for (uid, id) in shared.notifications().health.failing() {
         let target = shared
             .accounts
-            .look(|accounts| accounts.target(&uid, id.as_str()));
+            .read(|accounts| accounts.target(&uid, id.as_str()));
         if target.is_none() {
             shared.notifications().health.forget(&id);
         }

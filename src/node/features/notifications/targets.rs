@@ -192,7 +192,7 @@ async fn checked_address(
             let key = needed("key", &key)?.trim_end_matches('=').to_owned();
             if shared
                 .accounts
-                .look(|accounts| accounts.push_keys().all(|known| known.public != key))
+                .read(|accounts| accounts.push_keys().all(|known| known.public != key))
             {
                 return Err(Refusal::field(
                     "key",
@@ -346,7 +346,7 @@ fn check_offered(context: &RequestContext, kind: TargetKind) -> Result<(), Refus
 
 fn targets(context: &RequestContext) -> Vec<(TargetId, Arc<Target>)> {
     let accounts = &context.shared.accounts;
-    accounts.look(|accounts| accounts.targets(&context.user.uid))
+    accounts.read(|accounts| accounts.targets(&context.user.uid))
 }
 
 fn find(context: &RequestContext, id: &str) -> Result<(TargetId, Arc<Target>), Refusal> {

@@ -18,7 +18,7 @@ use crate::shared::own_messages::PAGE_ALARM_NONCE_PREFIX;
 
 /// `device` is the sign-in time of the device that asks.
 pub(super) fn notify_settings(shared: &Shared, uid: &Uid, device: Option<Ts>) -> NotifySettings {
-    let (settings, targets, key) = shared.accounts.look(|accounts| {
+    let (settings, targets, key) = shared.accounts.read(|accounts| {
         let key = accounts
             .push_keys()
             .next()
@@ -87,7 +87,7 @@ pub(crate) fn paused_until(shared: &Shared, uid: &Uid) -> Option<Ts> {
 
 /// Returns until when the user does not want to be disturbed.
 pub(crate) fn undisturbed_until(shared: &Shared, uid: &Uid) -> Option<Ts> {
-    let hours = shared.accounts.look(|accounts| accounts.quiet_hours(uid));
+    let hours = shared.accounts.read(|accounts| accounts.quiet_hours(uid));
     let quiet = hours.and_then(|(hours, zone)| QuietTime::new(hours, &zone));
     let quiet_until = quiet.and_then(|quiet| quiet.end_after(shared.now()));
     quiet_until.max(paused_until(shared, uid))
@@ -97,7 +97,7 @@ pub(crate) fn undisturbed_until(shared: &Shared, uid: &Uid) -> Option<Ts> {
 /// about a page passes if pages do.
 pub(crate) fn passes_quiet_hours(shared: &Shared, id: &MessageId, uid: &Uid) -> bool {
     is_alarm_message(id)
-        && shared.accounts.look(|accounts| {
+        && shared.accounts.read(|accounts| {
             let settings = accounts.settings(uid);
             let counts_as_page = id.nonce().as_str().starts_with(PAGE_ALARM_NONCE_PREFIX)
                 && accounts.rank(uid) == Rank::Owner;
@@ -125,7 +125,7 @@ pub(super) fn user_preferences(shared: &Shared, uid: &Uid) -> UserPreferences {
             .map(|room| shared.access().room_label(&room, uid));
         Vec::from_iter(BTreeSet::from_iter(labels))
     };
-    let settings = shared.accounts.look(|accounts| accounts.settings(uid));
+    let settings = shared.accounts.read(|accounts| accounts.settings(uid));
     UserPreferences {
         favourites: rooms(RoomFlag::Favourite),
         muted: rooms(RoomFlag::Muted),

@@ -72,7 +72,7 @@ pub(super) async fn page(
     let has_copy = asked.have.as_ref().is_some_and(|keys| !keys.is_empty())
         && !shared
             .accounts
-            .look(|accounts| accounts.team.forbids_offline_copies);
+            .read(|accounts| accounts.team.forbids_offline_copies);
     let is_alone = |restored: RestoredFrom| !restored.had_survivor;
     if has_copy && (shared.serves_backup() || shared.unrecorded_restore().is_some_and(is_alone)) {
         shared.tell_watchers([uid], ServerFrame::ServesBackup(backup_coverage(shared)));
@@ -85,7 +85,7 @@ pub(super) async fn page(
     let since = shared.retirement().shorten(&held);
     let restore = shared
         .accounts
-        .look(|accounts| accounts.team.restores.last().cloned());
+        .read(|accounts| accounts.team.restores.last().cloned());
     let key_suffix = String::from_iter(
         restore
             .iter()
@@ -123,7 +123,7 @@ pub(super) async fn page(
     Ok(CopyPage {
         persist: shared
             .accounts
-            .look(|accounts| !accounts.is_guest(uid) && !accounts.team.forbids_offline_copies),
+            .read(|accounts| !accounts.is_guest(uid) && !accounts.team.forbids_offline_copies),
         rooms: rooms.into_iter().map(|(_, copied)| copied).collect(),
         since,
         next: next.map(Cursor::encode),
@@ -148,7 +148,7 @@ fn backup_coverage(shared: &Shared) -> BackupCoverage {
 /// Returns `None` if there is nobody, or if the devices' lists of lost messages have expired.
 fn erased_since_restore(shared: &Shared) -> Option<Vec<Uid>> {
     let oldest = Ts(shared.now().0 - i64::from(EXPIRY_DAYS) * DAY_US);
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         let restore = accounts
             .team
             .restores
@@ -342,7 +342,7 @@ impl Snapshot<'_> {
             RoomKey::Room(name) => Some(name),
             RoomKey::Direct(..) => None,
         };
-        let (retention, erased) = shared.accounts.look(|accounts| {
+        let (retention, erased) = shared.accounts.read(|accounts| {
             (
                 accounts.retention.of(name).map(|limit| limit.days),
                 accounts.erased.iter().count(),

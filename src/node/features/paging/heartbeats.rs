@@ -62,7 +62,7 @@ pub(crate) async fn run(shared: Arc<Shared>) {
         shared.up_to_date(Need::CaughtUp).await;
         let revision = shared.accounts.revision();
         let mut alarms = Vec::new();
-        let (expected, pages) = shared.accounts.look(|accounts| {
+        let (expected, pages) = shared.accounts.read(|accounts| {
             (
                 accounts.heartbeats.clone(),
                 accounts.urgent.about_heartbeats(),
@@ -107,7 +107,7 @@ impl Heartbeats {
         let shared = Arc::clone(&self.shared);
         let room = shared
             .accounts
-            .look(|accounts| accounts.app_account(app)?.rooms.first().cloned());
+            .read(|accounts| accounts.app_account(app)?.rooms.first().cloned());
         let room = RoomKey::Room(room.ok_or("the app is revoked, or has no room")?);
         let to = Addressees {
             groups: expected.groups.clone(),

@@ -133,7 +133,7 @@ impl<'a> Paging<'a> {
                 Change::Urgent { id, .. } | Change::UrgentResolved { id } => self
                     .shared
                     .accounts
-                    .look(|accounts| accounts.urgent.get(id)?.alert_group()),
+                    .read(|accounts| accounts.urgent.get(id)?.alert_group()),
                 _ => None,
             }
         }));
@@ -148,14 +148,14 @@ impl<'a> Paging<'a> {
         let now = self.shared.now();
         self.shared
             .accounts
-            .look(|accounts| Roster::from_facts(accounts, group, now))
+            .read(|accounts| Roster::from_facts(accounts, group, now))
     }
 
     /// Returns the name of a group as people have typed it. Rosters have folded names.
     pub(crate) fn group_spelling(&self, group: &str) -> String {
         self.shared
             .accounts
-            .look(|accounts| accounts.groups.spelling(group).to_owned())
+            .read(|accounts| accounts.groups.spelling(group).to_owned())
     }
 
     /// Returns the rotations in which the person has a place or a cover.
@@ -164,7 +164,7 @@ impl<'a> Paging<'a> {
         let mut groups = self
             .shared
             .accounts
-            .look(|accounts| accounts.groups.for_paging());
+            .read(|accounts| accounts.groups.for_paging());
         groups.retain(|group| self.roster(group).schedule().takes_part(uid, now));
         groups
     }
@@ -178,7 +178,7 @@ impl<'a> Paging<'a> {
         let stored = self
             .shared
             .accounts
-            .look(|accounts| accounts.target_confirmed_at(uid, device));
+            .read(|accounts| accounts.target_confirmed_at(uid, device));
         stored.filter(|at| !is_future(*at, self.shared.now()))
     }
 

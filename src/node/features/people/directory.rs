@@ -48,7 +48,7 @@ pub(super) async fn page(
     users.retain(|user| Some(user.as_str()) > after.as_deref());
     let apps = after
         .is_none()
-        .then(|| shared.accounts.look(|accounts| accounts.apps_seen_by(uid)));
+        .then(|| shared.accounts.read(|accounts| accounts.apps_seen_by(uid)));
     let end = (users.len() > PAGE_ITEMS_MAX).then(|| users[PAGE_ITEMS_MAX - 1].to_string());
     let Page { items, next } =
         pagination::page(persons(shared, &users), after, |person| person.uid.as_str())
@@ -63,7 +63,7 @@ pub(super) async fn page(
 
 fn knows_many(shared: &Shared, uid: &Uid) -> bool {
     // The members alone usually tell, without a look at everybody who is online.
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         !accounts.is_external(accounts.maker_or_self(uid))
             && accounts.members().nth(WHOLE_LIST_MAX).is_some()
     }) || known_users(shared, uid, None, WHOLE_LIST_MAX + 1).len() > WHOLE_LIST_MAX
@@ -73,7 +73,7 @@ fn knows_many(shared: &Shared, uid: &Uid) -> bool {
 fn first_of_many(shared: &Shared, uid: &Uid) -> Vec<Uid> {
     let mut users = shared
         .accounts
-        .look(|accounts| Vec::from_iter(externals(accounts).cloned()));
+        .read(|accounts| Vec::from_iter(externals(accounts).cloned()));
     users.retain(|other| other != uid && shared.access().may_know(uid, other));
     users.push(uid.clone());
     users.sort_unstable();
@@ -84,13 +84,13 @@ fn first_of_many(shared: &Shared, uid: &Uid) -> Vec<Uid> {
 fn known_users(shared: &Shared, uid: &Uid, after: Option<&str>, limit: usize) -> Vec<Uid> {
     let is_restricted = shared
         .accounts
-        .look(|accounts| accounts.is_external(accounts.maker_or_self(uid)));
+        .read(|accounts| accounts.is_external(accounts.maker_or_self(uid)));
     let now = shared.now();
     let needed = if is_restricted { usize::MAX } else { limit };
     let start = pagination::start_after(after);
     let follows = |user: &&Uid| Some(user.as_str()) > after;
-    let people = shared.people();
-    let mut users = shared.accounts.look(|accounts| {
+    let people = shared.lock_people();
+    let mut users = shared.accounts.read(|accounts| {
         let mut users = Vec::from_iter(
             accounts
                 .members_from(start.clone())
@@ -124,10 +124,10 @@ fn known_users(shared: &Shared, uid: &Uid, after: Option<&str>, limit: usize) ->
 fn matches(shared: &Shared, uid: &Uid, prefix: &str) -> answer::Directory {
     let is_restricted = shared
         .accounts
-        .look(|accounts| accounts.is_external(accounts.maker_or_self(uid)));
+        .read(|accounts| accounts.is_external(accounts.maker_or_self(uid)));
     let now = shared.now();
-    let people = shared.people();
-    let mut users = shared.accounts.look(|accounts| {
+    let people = shared.lock_people();
+    let mut users = shared.accounts.read(|accounts| {
         let is_listed = |user: &&Uid| {
             accounts.is_member(user) || (accounts.is_expected(user) && has_own_name(&people, user))
         };
@@ -188,7 +188,7 @@ pub(crate) async fn find_users(
     let mut known = BTreeSet::from_iter(known.map(|(uid, _)| uid));
     let mut apps = shared
         .accounts
-        .look(|accounts| accounts.apps_seen_by(&context.user.uid));
+        .read(|accounts| accounts.apps_seen_by(&context.user.uid));
     apps.push(ALARMS_APP.clone());
     apps.retain(|app| known.remove(app));
     if watches {

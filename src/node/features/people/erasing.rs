@@ -23,7 +23,7 @@ pub(super) async fn erase(
     let imported = || find_person(shared, &UserRef::Uid(find_imported(shared, &user)?.uid));
     let (uid, name) =
         find_person(shared, &user).or_else(|unknown| imported().map_err(|_| unknown))?;
-    let (rank, former) = shared.accounts.look(|accounts| {
+    let (rank, former) = shared.accounts.read(|accounts| {
         let former = accounts.former_users().former(&uid, |_| false);
         (
             accounts.rank(&uid),
@@ -31,7 +31,7 @@ pub(super) async fn erase(
         )
     });
     actor.require_above(rank, name.as_str())?;
-    if rank == Rank::Owner && !shared.accounts.look(|accounts| accounts.is_removed(&uid)) {
+    if rank == Rank::Owner && !shared.accounts.read(|accounts| accounts.is_removed(&uid)) {
         return Err(forbidden(format!(
             "{name} is an owner: change their role first, with chat user role {name} member"
         )));
@@ -52,13 +52,13 @@ pub(super) async fn erase(
     if is_confirmed {
         keep_pins_and_acknowledgements(shared, &accounts).await?;
         let (mut endings, ended) = removal_endings(shared, Occasion::Erase, &uid);
-        endings.extend(shared.accounts.look(|current| current.barring(&uid)));
+        endings.extend(shared.accounts.read(|current| current.barring(&uid)));
         decide_and_erase(shared, actor, accounts, endings).await?;
         invitations = Some(ended).filter(|ended| *ended != EndedInvitations::default());
         nodes = wait_for_confirmations(shared).await;
     }
     let name_of = |uid: &Uid| {
-        let people = shared.people();
+        let people = shared.lock_people();
         people
             .name(uid)
             .map_or_else(|| format!("={uid}"), ToString::to_string)

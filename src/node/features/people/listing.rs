@@ -39,7 +39,7 @@ pub(super) async fn people_page(
     let (all, end) = if only_guests {
         (guests(shared), None)
     } else {
-        let members = shared.accounts.look(|accounts| {
+        let members = shared.accounts.read(|accounts| {
             let later = accounts
                 .members_from(pagination::start_after(after.as_deref()))
                 .filter(|uid| Some(uid.as_str()) > after.as_deref());
@@ -50,7 +50,7 @@ pub(super) async fn people_page(
     };
     let Page { items, next } = pagination::page(all, after, |person| person.uid.as_str())
         .ending_at(end, |person| person.uid.as_str());
-    let access = shared.accounts.look(|accounts| accounts.access());
+    let access = shared.accounts.read(|accounts| accounts.access());
     Ok(answer::PeoplePage {
         people: items,
         access,
@@ -66,7 +66,7 @@ pub(crate) fn listed_people(
 ) -> Vec<PersonInfo> {
     let members = shared
         .accounts
-        .look(|accounts| Vec::from_iter(accounts.members().cloned()));
+        .read(|accounts| Vec::from_iter(accounts.members().cloned()));
     listed_with(shared, &members, matches)
 }
 
@@ -77,8 +77,8 @@ fn listed_with(
     matches: impl Fn(&PersonInfo) -> bool,
 ) -> Vec<PersonInfo> {
     let now = shared.now();
-    let people = shared.people();
-    let mut found: Vec<PersonInfo> = shared.accounts.look(|accounts| {
+    let people = shared.lock_people();
+    let mut found: Vec<PersonInfo> = shared.accounts.read(|accounts| {
         let known = people.names.records().map(|record| &record.uid);
         let others = accounts
             .users()
@@ -133,6 +133,6 @@ pub(crate) fn guests(shared: &Shared) -> Vec<PersonInfo> {
     listed_people(shared, |person| {
         let check =
             |accounts: &Accounts| accounts.check_device(&person.uid, DeviceSignIn::default());
-        person.rank == Rank::Guest && !person.app && shared.accounts.look(check).is_ok()
+        person.rank == Rank::Guest && !person.app && shared.accounts.read(check).is_ok()
     })
 }

@@ -23,7 +23,7 @@ pub(super) async fn set_rank(
 ) -> Result<Either<answer::Ok, answer::Ticket>, Refusal> {
     let (uid, name) = find_user(shared, &user).map_err(|mut unknown| {
         if rank == Rank::Owner && actor.user.is_none() {
-            unknown.message += if shared.accounts.look(Accounts::has_owner) {
+            unknown.message += if shared.accounts.read(Accounts::has_owner) {
 ": `chat user list` lists the names, and `chat invitation create` lets somebody in"
 } else {
                     ": `chat invitation create --owner` prints a link whose first user becomes the owner"
@@ -31,7 +31,7 @@ pub(super) async fn set_rank(
         }
         unknown
     })?;
-    let current = shared.accounts.look(|accounts| accounts.rank(&uid));
+    let current = shared.accounts.read(|accounts| accounts.rank(&uid));
     if rank == Rank::Owner || current == Rank::Owner {
         if actor.user.is_some() {
             let message = "to appoint or remove an owner, run chat user role NAME owner (or member) on a node's machine";
@@ -78,7 +78,7 @@ pub(crate) fn check_not_removed(
     uid: &Uid,
     name: &UserName,
 ) -> Result<(), Refusal> {
-    if shared.accounts.look(|accounts| accounts.is_removed(uid)) {
+    if shared.accounts.read(|accounts| accounts.is_removed(uid)) {
         Err(forbidden(format!("{name} is banned from this chat")))
     } else {
         Ok(())
@@ -116,12 +116,12 @@ pub(super) async fn set_ban(
     } else {
         find_user(shared, user)?
     };
-    let rank = shared.accounts.look(|accounts| accounts.rank(&uid));
+    let rank = shared.accounts.read(|accounts| accounts.rank(&uid));
     actor.require_above(rank, name.as_str())?;
     if !on
         && shared
             .accounts
-            .look(|accounts| accounts.erased.contains(&uid))
+            .read(|accounts| accounts.erased.contains(&uid))
     {
         return Err(forbidden(format!(
             "{name} was erased, which is final; the person can come back with a new account"
@@ -146,14 +146,14 @@ pub(super) async fn set_ban(
     store_stricter_outcomes(shared).await;
     appoint_in_rooms_of(shared, std::slice::from_ref(&uid)).await;
     let apps_that = |stop: bool| {
-        shared.accounts.look(|accounts| {
+        shared.accounts.read(|accounts| {
             let apps = accounts.apps_made_by(&uid).filter(|_| on);
             let apps = apps.filter(|(id, app)| accounts.why_stopped(id, app).is_some() == stop);
             apps.map(|(id, _)| accounts.name_of(id)).collect()
         })
     };
     let now = shared.now();
-    let emptied_groups: Vec<String> = shared.accounts.look(|accounts| {
+    let emptied_groups: Vec<String> = shared.accounts.read(|accounts| {
         let own = empty_groups(accounts, now).filter(|(_, members)| members.contains(&uid));
         own.map(|(name, _)| name.to_owned()).collect()
     });
@@ -161,7 +161,7 @@ pub(super) async fn set_ban(
     rotations.retain(|group| !emptied_groups.contains(group));
     Ok(Banned {
         user: name.to_string(),
-        open: shared.accounts.look(|accounts| accounts.access()) == Access::Open,
+        open: shared.accounts.read(|accounts| accounts.access()) == Access::Open,
         invitations,
         apps: apps_that(false),
         stopped_apps: apps_that(true),

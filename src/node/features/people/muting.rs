@@ -49,7 +49,7 @@ pub(super) async fn mute(
     }
     let by = moderator(shared, actor, room.as_ref(), &uid)
         .ok_or_else(|| forbidden(format!("you cannot silence {name} here")))?;
-    if minutes > 0 && shared.accounts.look(|accounts| accounts.is_app(&uid)) {
+    if minutes > 0 && shared.accounts.read(|accounts| accounts.is_app(&uid)) {
         return Err(forbidden(format!(
             "{name} is an app, and silencing it would throw its alerts away: silence the alerts in the monitor that sends them, \
              or revoke the app to stop it for good"
@@ -58,7 +58,7 @@ pub(super) async fn mute(
     let now = shared.now();
     let is_muted = |room| {
         let check = |accounts: &Accounts| accounts.is_muted_in(&uid, room, now);
-        shared.accounts.look(check)
+        shared.accounts.read(check)
     };
     if minutes == 0 && room.is_some() && !is_muted(room.as_ref()) && is_muted(None) {
         return Err(forbidden(format!(
@@ -87,7 +87,7 @@ fn moderator(
     let Some((uid, rank)) = &actor.user else {
         return Some(Author::Machine);
     };
-    shared.accounts.look(
+    shared.accounts.read(
         |accounts| match room.and_then(|room| accounts.rooms.get(room)) {
             Some(private) => {
                 let may = private.is_manager(uid)
@@ -109,10 +109,10 @@ pub(crate) fn deleter(shared: &Shared, uid: &Uid, room: &RoomKey, author: &Uid) 
     let RoomKey::Room(room) = room else {
         return None;
     };
-    let rank = shared.accounts.look(|accounts| accounts.rank(uid));
+    let rank = shared.accounts.read(|accounts| accounts.rank(uid));
     let actor = Actor {
         user: Some((uid.clone(), rank)),
     };
-    let author = shared.people().names.holder(author).clone();
+    let author = shared.lock_people().names.holder(author).clone();
     moderator(shared, &actor, Some(room), &author)
 }

@@ -68,7 +68,7 @@ pub(super) async fn rename(
         (None, None) => return Err(Refusal::field("user", "is missing")),
     };
     let is_self = own.as_ref() == Some(&uid);
-    let rank = shared.accounts.look(|accounts| accounts.rank(&uid));
+    let rank = shared.accounts.read(|accounts| accounts.rank(&uid));
     if is_self {
         shared.access().check_not_muted(&uid, None)?;
     } else {
@@ -78,7 +78,7 @@ pub(super) async fn rename(
     shared.check_name_free(&uid, &name)?;
     // A guest is renamed directly. Members and apps have reserved names, so renaming them requires a stored account
     // fact.
-    if rank == Rank::Guest && !shared.accounts.look(|accounts| accounts.is_app(&uid)) {
+    if rank == Rank::Guest && !shared.accounts.read(|accounts| accounts.is_app(&uid)) {
         if keeps_former && !is_self {
             let message = format!(
                 "{current} is a guest, and only a member's name can stay reserved: rename with free"
@@ -101,7 +101,7 @@ pub(super) async fn rename(
         shared.decide(by, "", changes).await?;
     }
     // Reactions are shown under the stored name, which the node would otherwise save a moment after the answer.
-    let record = shared.people().names.record(&uid).cloned();
+    let record = shared.lock_people().names.record(&uid).cloned();
     shared
         .remember_rows(Vec::from_iter(record.map(SoftRow::User)))
         .await;

@@ -20,8 +20,8 @@ pub(super) fn persons<'a>(
     shared: &Shared,
     users: impl IntoIterator<Item = &'a Uid>,
 ) -> Vec<Person> {
-    let people = shared.people();
-    let mut persons: Vec<Person> = shared.accounts.look(|accounts| {
+    let people = shared.lock_people();
+    let mut persons: Vec<Person> = shared.accounts.read(|accounts| {
         let users = users.into_iter().filter(|uid| !accounts.is_app(uid));
         users
             .filter_map(|uid| person(&people, accounts, uid))
@@ -114,7 +114,7 @@ pub(crate) fn announce_people(shared: &Shared, facts: &[Arc<Fact>]) {
                 ..
             } if shared
                 .accounts
-                .look(|accounts| accounts.imported.get(uid).is_some()) =>
+                .read(|accounts| accounts.imported.get(uid).is_some()) =>
             {
                 changed.insert(owner.clone());
             }
@@ -150,7 +150,7 @@ pub(crate) fn announce_people(shared: &Shared, facts: &[Arc<Fact>]) {
             | Change::OtherDevicesSignedOut { uid, .. }
                 if shared
                     .accounts
-                    .look(|accounts| accounts.has_added_targets(uid)) =>
+                    .read(|accounts| accounts.has_added_targets(uid)) =>
             {
                 notifications::announce_notify_settings(shared, uid)
             }
@@ -171,7 +171,7 @@ fn is_any_in_a_group(shared: &Shared, people: &BTreeSet<Uid>) -> bool {
             .all()
             .any(|(_, members)| members.iter().any(|uid| people.contains(uid)))
     };
-    !people.is_empty() && shared.accounts.look(has_one)
+    !people.is_empty() && shared.accounts.read(has_one)
 }
 
 /// Makes clients ask for their conversations again after a claim, by which one may get another name.
@@ -179,7 +179,7 @@ pub(crate) fn announce_claims(shared: &Shared, facts: &[Arc<Fact>]) {
     let mut changes = facts.iter().flat_map(|fact| &fact.changes);
     let is_claim = |change: &Change| {
         matches!(change, Change::Name { uid, .. } | Change::Successor { uid, .. }
-            if shared.accounts.look(|accounts| accounts.imported.get(uid).is_some()))
+            if shared.accounts.read(|accounts| accounts.imported.get(uid).is_some()))
     };
     if changes.any(is_claim) {
         for uid in shared.watchers.all() {
@@ -193,7 +193,7 @@ fn announce_apps(shared: &Shared, users: BTreeSet<&Uid>) {
         .into_iter()
         .filter(|uid| shared.watchers.contains(uid))
     {
-        let apps = shared.accounts.look(|accounts| accounts.apps_seen_by(uid));
+        let apps = shared.accounts.read(|accounts| accounts.apps_seen_by(uid));
         if !apps.is_empty() {
             shared.tell_watchers([uid], notice(Vec::new(), apps));
         }

@@ -31,13 +31,13 @@ pub(super) async fn profile(
     }
     let shared = &context.shared;
     let uid = &context.user.uid;
-    let stored = shared.accounts.look(|accounts| accounts.settings(uid));
+    let stored = shared.accounts.read(|accounts| accounts.settings(uid));
     let full_name =
         full_name.map(|text| parse_line(&text, "full_name", "full name", FULL_NAME_CHARS_MAX));
     let status = status.map(|text| parse_line(&text, "status", "status", STATUS_CHARS_MAX));
     let full_name = full_name
         .transpose()?
-        .filter(|new| *new != shared.accounts.look(|accounts| accounts.full_name(uid)));
+        .filter(|new| *new != shared.accounts.read(|accounts| accounts.full_name(uid)));
     let status = status
         .transpose()?
         .filter(|new| *new != stored.status || status_until != stored.status_until);
@@ -79,7 +79,7 @@ pub(super) async fn set_picture(
     }
     let stored = shared
         .accounts
-        .look(|accounts| accounts.settings(uid).picture);
+        .read(|accounts| accounts.settings(uid).picture);
     if data.as_deref() != stored.as_ref().map(|(_, data)| &**data) {
         shared.access().check_not_muted(uid, None)?;
         decide_own_settings(
@@ -105,7 +105,7 @@ pub(super) async fn picture(
     request::Picture { user }: request::Picture,
 ) -> Result<answer::Picture, Refusal> {
     let (uid, _) = context.find_known_user(&user)?;
-    let picture = context.shared.accounts.look(|accounts| {
+    let picture = context.shared.accounts.read(|accounts| {
         accounts
             .settings(&uid)
             .picture

@@ -29,7 +29,7 @@ async fn follow_clock(shared: &Shared) {
         apply_end_dates(shared);
         let has_externals = shared
             .accounts
-            .look(|accounts| accounts.externals().next().is_some());
+            .read(|accounts| accounts.externals().next().is_some());
         ticks::pause(if has_externals {
             CLOCK_INTERVAL
         } else {

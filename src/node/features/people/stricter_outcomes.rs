@@ -67,7 +67,7 @@ async fn tell_owners_of(shared: &Shared, cause: &StricterCause) -> Result<(), Re
         ),
         _ => return Ok(()),
     };
-    let owners = shared.accounts.look(|accounts| {
+    let owners = shared.accounts.read(|accounts| {
         Vec::from_iter(
             accounts
                 .members()

@@ -28,7 +28,7 @@ pub(crate) async fn set_retention(
                 requests::DAYS_MAX
             ))
         })?;
-    let (before, of_chat) = shared.accounts.look(|accounts| {
+    let (before, of_chat) = shared.accounts.read(|accounts| {
         let own = accounts
             .retention
             .all()
@@ -91,7 +91,7 @@ async fn deletes_messages(
 ) -> Result<bool, Refusal> {
     let present = shared
         .accounts
-        .look(|accounts| accounts.retention.of(room).map(|limit| limit.days));
+        .read(|accounts| accounts.retention.of(room).map(|limit| limit.days));
     if present.is_some_and(|present| present <= days) {
         return Ok(false);
     }

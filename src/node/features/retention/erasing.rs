@@ -78,7 +78,7 @@ async fn more_people_erased(shared: &Shared, mut revision: u64) {
     let count = || {
         shared
             .accounts
-            .look(|accounts| accounts.erased.iter().count())
+            .read(|accounts| accounts.erased.iter().count())
     };
     let before = count();
     if shared.accounts.revision() != revision {
@@ -117,5 +117,5 @@ fn awaits_deletions(shared: &Shared) -> bool {
     };
     shared
         .accounts
-        .look(|accounts| accounts.erased.iter().any(|(_, fact)| is_awaited(fact)))
+        .read(|accounts| accounts.erased.iter().any(|(_, fact)| is_awaited(fact)))
 }

@@ -51,7 +51,7 @@ async fn sweep_regularly(shared: &Shared) {
 fn check_pause(shared: &Shared) -> bool {
     let has_limits = shared
         .accounts
-        .look(|accounts| accounts.retention.all().next().is_some());
+        .read(|accounts| accounts.retention.all().next().is_some());
     let is_paused = has_limits && !shared.is_up_to_date(Need::MajorityFacts);
     let now = shared.now();
     // The clock has its own alarm.
@@ -112,5 +112,5 @@ async fn sweep(shared: &Shared, revision: u64, is_regular: bool) -> Result<usize
 pub(crate) fn undone_imports(shared: &Shared) -> Vec<Origin> {
     shared
         .accounts
-        .look(|accounts| accounts.imported.undone().to_vec())
+        .read(|accounts| accounts.imported.undone().to_vec())
 }

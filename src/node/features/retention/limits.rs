@@ -6,7 +6,7 @@ use chat_protocol::fact::{Change, Fact};
 use chat_protocol::{RoomKey, RoomName, ServerFrame, Ts, VersionVector, answer};
 
 use crate::accounts::facts::RetentionLimit;
-use crate::rooms::{ChannelKey, RingLine};
+use crate::hub::{ChannelKey, RingLine};
 use crate::shared::Shared;
 
 /// A new limit waits until all nodes know it, because a node that is cut off may have demoted its author or set a longer
@@ -22,7 +22,7 @@ pub(super) fn retention_answer(
 ) -> answer::Retention {
     let limit = shared
         .accounts
-        .look(|accounts| accounts.retention.of(room).cloned());
+        .read(|accounts| accounts.retention.of(room).cloned());
     answer::Retention {
         room: label,
         days: limit.as_ref().map_or(0, |limit| limit.days),
@@ -73,7 +73,7 @@ pub(super) fn announce_expiry(shared: &Shared, room: Option<&RoomKey>, before: T
 /// Returns the limits that are in force, each as its room and the time before which messages have expired. `None`
 /// stands for all rooms and conversations. No limit is in force while the time is in doubt.
 pub(crate) fn retention_cutoffs(shared: &Shared) -> Vec<(Option<RoomKey>, Ts)> {
-    let limits: Vec<(Option<RoomKey>, RetentionLimit)> = shared.accounts.look(|accounts| {
+    let limits: Vec<(Option<RoomKey>, RetentionLimit)> = shared.accounts.read(|accounts| {
         let limits = accounts.retention.all();
         limits
             .map(|(room, limit)| (room.cloned().map(RoomKey::Room), limit.clone()))

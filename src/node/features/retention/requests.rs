@@ -80,7 +80,7 @@ pub(super) fn author(
 ) -> Result<Author, Refusal> {
     match (room, &actor.user) {
         (Some(room), Some((uid, _))) if shared.access().is_private(room) => {
-            let is_manager = shared.accounts.look(|accounts| {
+            let is_manager = shared.accounts.read(|accounts| {
                 let private = accounts.rooms.get(room);
                 private.is_some_and(|private| private.is_manager(uid))
             });

@@ -99,7 +99,7 @@ pub(super) async fn archived(
     let uid = actor.uid();
     let names = shared
         .accounts
-        .look(|accounts| Vec::from_iter(accounts.room_names.archived().cloned()));
+        .read(|accounts| Vec::from_iter(accounts.room_names.archived().cloned()));
     let read = move |reader: &Reader| {
         let all = names
             .into_iter()
@@ -154,7 +154,7 @@ async fn describe(
             .access()
             .may_see(&listed.room.room, &user.uid)
     });
-    let people = context.shared.people();
+    let people = context.shared.lock_people();
     let info = |ListedRoom {
                     room,
                     unread,
@@ -231,7 +231,10 @@ fn listed_conversation(
     let mut unread = 0;
     let mut last = Ts(0);
     if counts == Some(RoomCounts::None) {
-        let stored_rooms = counter.shared.people().stored_rooms(&room, counter.uid);
+        let stored_rooms = counter
+            .shared
+            .lock_people()
+            .stored_rooms(&room, counter.uid);
         for stored in stored_rooms {
             last = last.max(counter.reader.newest_time(&stored)?);
         }

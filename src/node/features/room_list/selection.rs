@@ -118,7 +118,7 @@ fn names_in_order(
         return Ok(None);
     };
     *start = Bound::Excluded(last.to_string());
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         names.retain(|name| {
             !accounts.rooms.is_private(name) && accounts.room_names.name_of(name) == name
         })
@@ -128,7 +128,7 @@ fn names_in_order(
 
 /// Returns the user's private rooms, the renamed rooms, and all rooms of an external member.
 fn out_of_order(counter: &Counter<'_>) -> BTreeSet<RoomKey> {
-    counter.shared.accounts.look(|accounts| {
+    counter.shared.accounts.read(|accounts| {
         let own = accounts
             .rooms
             .rooms_of(counter.uid)
@@ -151,7 +151,7 @@ fn summary(counter: &Counter<'_>, room: &RoomKey) -> Result<Option<RoomSummary>,
     if is_listed(counter, room) {
         counter
             .reader
-            .room_summary(room, || online_count(&shared.people(), room) > 0)
+            .room_summary(room, || online_count(&shared.lock_people(), room) > 0)
     } else {
         Ok(None)
     }

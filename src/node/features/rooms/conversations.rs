@@ -47,9 +47,9 @@ pub(super) async fn open(
         uid != own
             && shared
                 .accounts
-                .look(|accounts| accounts.imported.get(uid).is_some() && !accounts.is_removed(uid))
+                .read(|accounts| accounts.imported.get(uid).is_some() && !accounts.is_removed(uid))
     };
-    let is_bot = |uid: &Uid| shared.accounts.look(|accounts| accounts.is_bot(uid));
+    let is_bot = |uid: &Uid| shared.accounts.read(|accounts| accounts.is_bot(uid));
     let has_reader = people.len() == 2 && people.iter().any(|uid| is_imported(uid) || is_bot(uid));
     for user in users.iter().filter(|_| !exists && !has_reader) {
         find_recipient(shared, user)?;
@@ -123,7 +123,7 @@ fn role(shared: &Shared, room: &RoomName, people: &BTreeSet<Uid>, uid: &Uid) -> 
         role: RoomRole::Member,
         label: shared
             .accounts
-            .look(|accounts| accounts.rooms.free_label(&wanted, uid)),
+            .read(|accounts| accounts.rooms.free_label(&wanted, uid)),
     }
 }
 
@@ -134,7 +134,7 @@ pub(crate) fn conversation_people(
     uid: &Uid,
 ) -> Option<Vec<NamedUser>> {
     let others: Vec<Uid> = match room {
-        RoomKey::Direct(..) => vec![shared.people().shown_partner(room, uid)?.clone()],
+        RoomKey::Direct(..) => vec![shared.lock_people().shown_partner(room, uid)?.clone()],
         RoomKey::Room(name) if name.is_of_conversation() => {
             let mut members = shared.access().private_members(name);
             members.retain(|member| member != uid);

@@ -14,7 +14,7 @@ use super::managers::appoint_manager;
 use super::notices::show_state_on_entry;
 use super::own_rooms;
 use crate::handler::{PublishedChanges, Reply, RequestContext, RequestError, Started};
-use crate::rooms::{ChannelKey, SubscriptionStart};
+use crate::hub::{ChannelKey, SubscriptionStart};
 use crate::session::{Effect, User};
 use crate::shared::Shared;
 use crate::store::{HeldLogs, Reader, SincePage, SoftRow, StoreError};

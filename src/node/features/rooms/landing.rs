@@ -7,7 +7,7 @@ use crate::shared::Shared;
 
 /// Returns the rooms in which new members land, without those that have become private or are archived.
 pub(crate) fn landing_rooms(shared: &Shared) -> Vec<RoomName> {
-    let mut rooms = shared.accounts.look(|accounts| accounts.team.rooms.clone());
+    let mut rooms = shared.accounts.read(|accounts| accounts.team.rooms.clone());
     rooms.retain(|room| !shared.access().is_private(room) && !shared.access().is_archived(room));
     rooms
 }

@@ -50,7 +50,7 @@ pub(super) async fn appoint_manager(shared: &Shared, room: &RoomName) {
 
 /// Calls [`appoint_manager`] for the private rooms of these users.
 pub(crate) async fn appoint_in_rooms_of(shared: &Shared, users: &[Uid]) {
-    let rooms: BTreeSet<RoomName> = shared.accounts.look(|accounts| {
+    let rooms: BTreeSet<RoomName> = shared.accounts.read(|accounts| {
         let rooms = users.iter().flat_map(|uid| accounts.rooms.rooms_of(uid));
         rooms.cloned().collect()
     });
@@ -62,8 +62,8 @@ pub(crate) async fn appoint_in_rooms_of(shared: &Shared, users: &[Uid]) {
 /// Returns whether the user is a member of the room, but cannot get into the chat.
 pub(super) fn is_shut_out(shared: &Shared, room: &RoomName, uid: &Uid) -> bool {
     let now = time_for_expiry(shared);
-    let people = shared.people();
-    shared.accounts.look(|accounts| {
+    let people = shared.lock_people();
+    shared.accounts.read(|accounts| {
         let member = accounts.rooms.get(room).and_then(|room| room.member(uid));
         member.is_some_and(|member| !can_get_in(now, &people, accounts, uid, member))
     })
@@ -72,8 +72,8 @@ pub(super) fn is_shut_out(shared: &Shared, room: &RoomName, uid: &Uid) -> bool {
 fn appointment(shared: &Shared, room: &RoomName) -> Option<Change> {
     let now = time_for_expiry(shared);
     let awaited_since = Ts(shared.expiry_time().unwrap_or_default().0 - IMPORTED_AWAITED_US);
-    let people = shared.people();
-    shared.accounts.look(|accounts| {
+    let people = shared.lock_people();
+    shared.accounts.read(|accounts| {
         let private = accounts
             .rooms
             .get(room)

@@ -152,7 +152,7 @@ pub(super) async fn join_for(shared: &Shared, name: &RoomName, other: Uid) -> Re
 pub(super) fn check_may_add(context: &RequestContext, other: &Uid) -> Result<(), Refusal> {
     let is_stranger =
         |accounts: &Accounts| accounts.is_guest(&context.user.uid) && !accounts.is_guest(other);
-    if context.shared.accounts.look(is_stranger) {
+    if context.shared.accounts.read(is_stranger) {
         let message =
             "set a password first: a guest cannot add members to a room or a conversation";
         Err(Refusal::new(ErrorCode::Forbidden, message))

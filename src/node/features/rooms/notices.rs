@@ -11,8 +11,8 @@ use chat_protocol::server::{Typing, UserListUpdate};
 use chat_protocol::{RoomKey, RoomName, ServerFrame, Uid};
 
 use crate::features::notifications;
+use crate::hub::{ChannelKey, Except, RingLine};
 use crate::online::presence::SessionId;
-use crate::rooms::{ChannelKey, Except, RingLine};
 use crate::shared::Shared;
 use crate::shared::replicator_trait::Typist;
 
@@ -57,7 +57,7 @@ pub(crate) fn announce_room_states(shared: &Shared, facts: &[Arc<Fact>]) {
     });
     let mut concerned = BTreeSet::new();
     for room in BTreeSet::from_iter(rooms) {
-        let online = shared.people().presence.users(&room, usize::MAX);
+        let online = shared.lock_people().presence.users(&room, usize::MAX);
         for user in online {
             show_room_state(shared, &room, &user.uid);
         }
@@ -92,7 +92,7 @@ fn show_room_state(shared: &Shared, room: &RoomName, uid: &Uid) {
 /// password, also tells the people who are online in it.
 pub(crate) fn announce_membership(shared: &Shared, uid: &Uid, room: &RoomName, member: bool) {
     let key = RoomKey::Room(room.clone());
-    let is_crowded = shared.people().presence.total(room) as usize > CROWDED_ABOVE;
+    let is_crowded = shared.lock_people().presence.total(room) as usize > CROWDED_ABOVE;
     let mut users = BTreeSet::from_iter(if is_crowded && !shared.access().is_external(uid) {
         [
             shared.watchers.of_everybody(),
@@ -107,8 +107,8 @@ pub(crate) fn announce_membership(shared: &Shared, uid: &Uid, room: &RoomName, m
         return;
     }
     let is_listed = !shared.access().is_private(room)
-        && shared.accounts.look(|accounts| accounts.rank(uid)) > Rank::Guest;
-    let people = shared.people();
+        && shared.accounts.read(|accounts| accounts.rank(uid)) > Rank::Guest;
+    let people = shared.lock_people();
     let is_in_room = |user: &Uid| people.presence.rooms_of(user).any(|open| open == room);
     users.retain(|user| user == uid || (is_listed && is_in_room(user)));
     drop(people);
@@ -123,7 +123,7 @@ pub(crate) fn announce_membership(shared: &Shared, uid: &Uid, room: &RoomName, m
 /// If the members of a private room have changed, sends the new member list to everybody in the room. Skips large
 /// rooms, whose clients request the list when they need it.
 pub(crate) fn announce_members(shared: &Shared, facts: &[Arc<Fact>]) {
-    let rooms: HashSet<RoomName> = shared.accounts.look(|accounts| {
+    let rooms: HashSet<RoomName> = shared.accounts.read(|accounts| {
         let changes = facts.iter().flat_map(|fact| &fact.changes);
         let rooms = changes.flat_map(|change| match change {
             Change::RoomRole { room, .. } | Change::AppRoom { room, .. } => vec![room.clone()],
@@ -145,7 +145,7 @@ pub(crate) fn announce_members(shared: &Shared, facts: &[Arc<Fact>]) {
         {
             continue;
         }
-        let total = shared.people().presence.total(name);
+        let total = shared.lock_people().presence.total(name);
         for (key, view) in shared.access().channels_of(&room) {
             let frame = ServerFrame::UserListUpdate(UserListUpdate {
                 room: view.label,

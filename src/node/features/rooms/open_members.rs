@@ -20,7 +20,7 @@ pub(crate) async fn open_room_members(
 
 /// An external member can read the room until somebody takes them out.
 pub(super) fn external_members_of(shared: &Shared, room: &RoomName) -> Vec<Uid> {
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         let all = accounts.externals().map(|(uid, _)| uid);
         all.filter(|uid| accounts.is_member(uid) && accounts.may_see(room, uid))
             .cloned()
@@ -58,7 +58,7 @@ fn all_who_joined(
     let is_full_member = |uid: &Uid| {
         shared
             .accounts
-            .look(|accounts| accounts.is_member(uid) && !accounts.is_external(uid))
+            .read(|accounts| accounts.is_member(uid) && !accounts.is_external(uid))
     };
     let mut members = Vec::new();
     reader.visit_visitors(room, after, |uid, own| {
@@ -82,7 +82,7 @@ fn all_who_stay(
     let mut start = Uid::parse(after).map_or(Bound::Unbounded, Bound::Excluded);
     let mut members = Vec::new();
     loop {
-        let next = shared.accounts.look(|accounts| {
+        let next = shared.accounts.read(|accounts| {
             let full = accounts
                 .members_from(start)
                 .filter(|uid| uid.as_str() > after && !accounts.is_external(uid));

@@ -21,7 +21,7 @@ pub(super) async fn who(
         RoomKey::Room(room) => room,
         direct @ RoomKey::Direct(..) => return Ok(who_direct(context, &direct)),
     };
-    let people = context.shared.people();
+    let people = context.shared.lock_people();
     let total = people.presence.total(&room);
     let users = people.presence.users(&room, WHO_USERS_MAX);
     drop(people);
@@ -35,7 +35,7 @@ pub(super) async fn who(
 /// Returns which of the two users of a direct conversation are online.
 fn who_direct(context: &RequestContext, room: &RoomKey) -> UserListUpdate {
     let label = context.room_label(room);
-    let people = context.shared.people();
+    let people = context.shared.lock_people();
     let mut uids = vec![&context.user.uid];
     uids.extend(
         room.other_side(&context.user.uid)
@@ -92,7 +92,7 @@ pub(super) fn typing(
         Err(denied) => return context.deny(denied),
     };
     let uid = context.user.uid.clone();
-    let Some(name) = context.shared.people().name(&uid).cloned() else {
+    let Some(name) = context.shared.lock_people().name(&uid).cloned() else {
         return Started::now(Reply::none());
     };
     if context.user.stay == Stay::Brief

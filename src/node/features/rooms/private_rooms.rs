@@ -38,7 +38,7 @@ pub(super) async fn make(context: &RequestContext, label: &RoomName) -> Result<R
     let uid = &context.user.uid;
     joining::check_can_enter_another(&context.user)?;
     shared.access().check_not_muted(uid, None)?;
-    let (known, free_label) = shared.accounts.look(|accounts| {
+    let (known, free_label) = shared.accounts.read(|accounts| {
         let known = accounts.rooms.find(label, uid).is_some();
         (known, accounts.rooms.free_label(label, uid))
     });
@@ -116,7 +116,7 @@ async fn set_role(
         find_user(shared, user)?
     };
     // An app's rooms are those of its token. Earlier versions have let people give it a role too, which can still go.
-    if shared.accounts.look(|accounts| accounts.is_app(&uid))
+    if shared.accounts.read(|accounts| accounts.is_app(&uid))
         && (on || shared.member_since(&name, &uid).is_none())
     {
         return Err(forbidden(format!(
@@ -133,7 +133,7 @@ async fn set_role(
         (true, false) => RoomRole::Member,
         (true, true) => RoomRole::Manager,
     };
-    let (label, current, is_removed) = shared.accounts.look(|accounts| {
+    let (label, current, is_removed) = shared.accounts.read(|accounts| {
         let private = accounts.rooms.get(&name);
         let role = |uid: &Uid| match private.and_then(|private| private.member(uid)) {
             None => RoomRole::None,
@@ -221,7 +221,7 @@ pub(super) async fn close(
         }
     };
     if !close {
-        let here = shared.people().presence.users(name, usize::MAX);
+        let here = shared.lock_people().presence.users(name, usize::MAX);
         let is_here = |person: &PersonInfo| here.iter().any(|user| user.uid == person.uid);
         return Ok(answer::Access {
             room: Some(shared.access().open_name(name).to_string()),
@@ -236,7 +236,7 @@ pub(super) async fn close(
     kept.retain(|uid| Some(uid) != closer);
     kept.sort_unstable();
     kept.dedup();
-    let roles = shared.accounts.look(|accounts| {
+    let roles = shared.accounts.read(|accounts| {
         let role = |uid: &Uid, role| Change::RoomRole {
             room: name.clone(),
             uid: uid.clone(),

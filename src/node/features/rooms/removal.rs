@@ -6,7 +6,7 @@ use chat_protocol::{Body, ErrorCode, Refusal, RoomKey, RoomName, answer, request
 use super::joining::leave_room;
 use super::landing::landing_rooms;
 use crate::handler::{Reply, RequestContext, RequestError, new_nonce};
-use crate::rooms::ChannelKey;
+use crate::hub::ChannelKey;
 use crate::session::Effect;
 use crate::store::{NewEvent, Reader, StoreError};
 
@@ -45,7 +45,7 @@ async fn remove_room(
     if context
         .shared
         .accounts
-        .look(|accounts| accounts.is_shared_with_externals(&name, now))
+        .read(|accounts| accounts.is_shared_with_externals(&name, now))
     {
         let message = format!(
             "{label} has external members or an invitation for them, and they could read a new room of that name: an \
@@ -95,14 +95,14 @@ async fn remove_room(
 
 /// Returns the name of another user who is in the room on any node, if there is one.
 fn other_user_in(context: &RequestContext, room: &RoomName) -> Option<String> {
-    let users = context.shared.people().presence.users(room, 2);
+    let users = context.shared.lock_people().presence.users(room, 2);
     let other = users.into_iter().find(|user| user.uid != context.user.uid);
     other.map(|user| user.name)
 }
 
 async fn clear_topic(context: &RequestContext, room: RoomKey) -> Result<(), StoreError> {
     let uid = context.user.uid.clone();
-    let Some(name) = context.shared.people().name(&uid).cloned() else {
+    let Some(name) = context.shared.lock_people().name(&uid).cloned() else {
         return Ok(());
     };
     let topic = String::new();

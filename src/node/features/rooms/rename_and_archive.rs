@@ -101,7 +101,7 @@ pub(crate) async fn find_managed_room(
         (None, RoomRef::Private(name)) => {
             let mut named = shared
                 .accounts
-                .look(|accounts| Vec::from_iter(accounts.rooms.named(name).cloned()));
+                .read(|accounts| Vec::from_iter(accounts.rooms.named(name).cloned()));
             if named.len() > 1 {
                 return Err(forbidden(format!(
                     "several private rooms are named {asked}: a moderator can do this in the chat"
@@ -133,7 +133,7 @@ pub(crate) fn author_in_room(
         actor.require(Rank::Administrator, &format!("{what} a public room"))?;
         return Ok(actor.author());
     };
-    if shared.accounts.look(|accounts| {
+    if shared.accounts.read(|accounts| {
         accounts
             .rooms
             .get(room)
@@ -150,7 +150,7 @@ pub(crate) fn author_in_room(
 /// Returns the room's names as the actor knows them.
 pub(crate) fn state_of_room(shared: &Shared, actor: &Actor, room: &RoomName) -> RoomState {
     // A shell sees a private room as the member does whose label is the room's own name.
-    let member: Option<Uid> = shared.accounts.look(|accounts| {
+    let member: Option<Uid> = shared.accounts.read(|accounts| {
         let private = accounts.rooms.get(room)?;
         let mut members = private.members().map(|(uid, _)| uid);
         members
@@ -160,7 +160,7 @@ pub(crate) fn state_of_room(shared: &Shared, actor: &Actor, room: &RoomName) -> 
     if let Some(uid) = actor.uid().or(member.as_ref()) {
         return room_state(shared, room, uid);
     }
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         let names = &accounts.room_names;
         let archived = accounts.room_names.is_archived(room);
         let name = names.name_of(room);
@@ -219,15 +219,15 @@ pub(crate) async fn check_room_name_free(
     let is_taken = match (shared.access().is_private(room), actor.uid()) {
         (true, Some(uid)) => shared
             .accounts
-            .look(|accounts| accounts.rooms.free_label(name, uid) != *name),
+            .read(|accounts| accounts.rooms.free_label(name, uid) != *name),
         (true, None) => shared
             .accounts
-            .look(|accounts| accounts.rooms.named(name).next().is_some()),
+            .read(|accounts| accounts.rooms.named(name).next().is_some()),
         (false, _) => {
             name.as_str() == FIRST_ROOM
                 || shared
                     .accounts
-                    .look(|accounts| accounts.room_names.holder(name).is_some())
+                    .read(|accounts| accounts.room_names.holder(name).is_some())
                 || shared.access().is_private(name)
                 || shared.room_exists(name).await?
         }
@@ -244,7 +244,7 @@ pub(crate) async fn check_room_name_free(
 
 /// Returns the names of the apps that can send to the room, and of its outgoing webhooks.
 pub(crate) fn webhooks_of(shared: &Shared, room: &RoomName) -> Vec<String> {
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         let apps = accounts
             .apps()
             .filter(|(uid, app)| app.rooms.contains(room) && accounts.may_see(room, uid));

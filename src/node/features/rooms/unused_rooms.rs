@@ -53,13 +53,13 @@ pub async fn run(shared: Arc<Shared>) {
         };
         // A private room never counts as unused. It belongs to its members, even if they have not written anything yet.
         let is_empty = |room: &RoomName| {
-            shared.people().presence.total(room) == 0 && !shared.access().is_private(room)
+            shared.lock_people().presence.total(room) == 0 && !shared.access().is_private(room)
         };
         let mut empty: Vec<RoomName> = rooms.into_iter().filter(is_empty).collect();
         let of_team = landing_rooms(&shared);
         empty.retain(|room| !of_team.contains(room) && !shared.access().is_archived(room));
         let now = shared.now();
-        shared.accounts.look(|accounts| {
+        shared.accounts.read(|accounts| {
             empty.retain(|room| {
                 !accounts.is_shared_with_externals(room, now)
                     && !accounts.team.created_rooms.contains(room)

@@ -47,7 +47,7 @@ impl<'a> Authors<'a> {
 
     pub(super) fn with_full_name(&self, typed: &str) -> Vec<UserName> {
         let mut users = self.with_word(typed);
-        self.context.shared.accounts.look(|accounts| {
+        self.context.shared.accounts.read(|accounts| {
             users.retain(|uid| {
                 let name = accounts.full_name(uid);
                 has_prefix(&name, typed) && has_prefix(typed, &name)
@@ -61,7 +61,7 @@ impl<'a> Authors<'a> {
         let uid = &self.context.user.uid;
         let keys = |names: &[UserName]| Vec::from_iter(names.iter().map(UserName::key));
         if typed.eq_ignore_ascii_case("me") {
-            let identities = shared.people().identities(uid);
+            let identities = shared.lock_people().identities(uid);
             return Ok(keys(&self.names_of(identities)));
         }
         if typed.trim().is_empty() {
@@ -103,7 +103,7 @@ impl<'a> Authors<'a> {
 
     /// Returns the user names that begin so, those of guests and apps too.
     fn beginning_with(&self, start: &NameKey) -> Vec<UserName> {
-        let people = self.context.shared.people();
+        let people = self.context.shared.lock_people();
         let records = people
             .names
             .records()
@@ -115,7 +115,7 @@ impl<'a> Authors<'a> {
 
     /// Returns the people in whose name or full name a word begins so.
     fn with_word(&self, start: &str) -> BTreeSet<Uid> {
-        self.context.shared.accounts.look(|accounts| {
+        self.context.shared.accounts.read(|accounts| {
             accounts
                 .users_with_prefix(start)
                 .take(COMPARED_MAX)
@@ -129,7 +129,7 @@ impl<'a> Authors<'a> {
         let shared = &self.context.shared;
         let uid = &self.context.user.uid;
         let mut users = Vec::from_iter(users);
-        shared.accounts.look(|accounts| {
+        shared.accounts.read(|accounts| {
             let seen = accounts.apps_seen_by(uid);
             users.retain(|user| !accounts.is_app(user) || seen.contains(user));
         });
@@ -137,7 +137,7 @@ impl<'a> Authors<'a> {
             .into_iter()
             .filter(|user| user == uid || shared.access().may_know(uid, user));
         let mut names =
-            Vec::from_iter(known.filter_map(|user| shared.people().name(&user).cloned()));
+            Vec::from_iter(known.filter_map(|user| shared.lock_people().name(&user).cloned()));
         names.sort_by_cached_key(UserName::key);
         names.dedup_by_key(|name| name.key());
         names
@@ -151,8 +151,8 @@ fn list(names: &[UserName]) -> String {
 
 /// Lets `from:` find what its people have written under former names, and as imported people.
 pub(super) fn add_other_names(context: &RequestContext, query: &mut Query) {
-    let people = context.shared.people();
-    context.shared.accounts.look(|accounts| {
+    let people = context.shared.lock_people();
+    context.shared.accounts.read(|accounts| {
         query.add_imported_authors(|name| {
             let mut guests = people
                 .names

@@ -152,7 +152,7 @@ async fn find(
     limit: usize,
 ) -> Result<SearchHits, StoreError> {
     let store = &context.shared.store;
-    let mut former = context.shared.people().identities(&context.user.uid);
+    let mut former = context.shared.lock_people().identities(&context.user.uid);
     former.remove(0);
     if scope.directs_of.is_some() && !former.is_empty() {
         let read = store.read(move |reader| {

@@ -91,7 +91,7 @@ fn all_endings(context: &RequestContext) -> Result<Vec<Change>, Refusal> {
     let uid = &context.user.uid;
     let device = context.user.sign_in().at;
     let now = context.shared.now();
-    context.shared.accounts.look(|accounts| {
+    context.shared.accounts.read(|accounts| {
         if accounts.needs_new_password(Occasion::Secure, uid)
             && now.0 - accounts.password_at(uid).0 > AFTER_PASSWORD_US
         {
@@ -109,7 +109,7 @@ fn entries(context: &RequestContext) -> Result<Vec<Entry>, Refusal> {
     let uid = &context.user.uid;
     let now = context.shared.now();
     Actor::of(context).require_password("list their sessions, keys and tokens")?;
-    let (mut entries, apps) = shared.accounts.look(|accounts| {
+    let (mut entries, apps) = shared.accounts.read(|accounts| {
         let mut entries = sign_in_entries(accounts, uid);
         let own = accounts
             .tickets(now)
@@ -195,7 +195,7 @@ pub(crate) fn removal_endings(
     uid: &Uid,
 ) -> (Vec<Change>, EndedInvitations) {
     let now = shared.now();
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         let mut ended = EndedInvitations::default();
         for (id, ticket) in accounts.tickets(now) {
             match accounts.credential_kind_of_ticket(id, ticket, uid) {
@@ -213,7 +213,7 @@ pub(super) async fn tell_of_team_link(shared: &Shared, uid: &Uid, changes: &[Cha
     let ended = changes.iter().find_map(|change| match change {
         Change::TicketRevoked { id } => shared
             .accounts
-            .look(|accounts| accounts.team.has_invitation(id))
+            .read(|accounts| accounts.team.has_invitation(id))
             .then_some(id),
         _ => None,
     });

@@ -53,7 +53,7 @@ pub(super) async fn make_room_for_device(
         {
             let sign_out =
                 |accounts: &Accounts| accounts.sign_out_keeping_targets(&uid, signed_in_at);
-            sign_outs.extend(shared.accounts.look(sign_out));
+            sign_outs.extend(shared.accounts.read(sign_out));
         } else {
             staying += 1;
         }
@@ -68,7 +68,7 @@ pub(super) async fn make_room_for_device(
 }
 
 pub(crate) fn is_signed_in(shared: &Shared, device: &DeviceRecord) -> bool {
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         let sign_in = accounts.probable_sign_in(&device.uid, device.signed_in_at);
         accounts.check_device(&device.uid, sign_in).is_ok()
     })
@@ -101,7 +101,7 @@ pub(super) async fn page(
 async fn listed(context: &RequestContext) -> Result<Vec<DeviceInfo>, Refusal> {
     let this = context.user.sign_in().at;
     let accounts = &context.shared.accounts;
-    let targets = accounts.look(|accounts| accounts.targets(&context.user.uid));
+    let targets = accounts.read(|accounts| accounts.targets(&context.user.uid));
     let added_on = |device: Ts| {
         let added = targets
             .iter()
@@ -167,7 +167,7 @@ pub(super) async fn sign_out(
     if others {
         let last = shared
             .accounts
-            .look(|accounts| accounts.last_sign_out(&uid));
+            .read(|accounts| accounts.last_sign_out(&uid));
         if u128::from(shared.now().0.abs_diff(last.0)) < SIGN_OUT_PAUSE.as_micros() {
             tokio::time::sleep(SIGN_OUT_PAUSE).await;
         }
@@ -188,7 +188,7 @@ pub(super) async fn sign_out(
     }
     let changes = shared
         .accounts
-        .look(|accounts| accounts.sign_out_keeping_targets(&uid, this));
+        .read(|accounts| accounts.sign_out_keeping_targets(&uid, this));
     user.set_signing_out(true);
     let decided = end_access(shared, by, changes).await;
     decided.inspect_err(|_| user.set_signing_out(false))?;
@@ -210,7 +210,7 @@ pub(crate) async fn signing_out(
     let now = shared.now();
     let mut changes = shared
         .accounts
-        .look(|accounts| accounts.endings(Occasion::SignOut, uid, kept, now));
+        .read(|accounts| accounts.endings(Occasion::SignOut, uid, kept, now));
     // The sign-out covers only earlier devices, and a clock that was ahead may have dated some in the future.
     devices.retain(|device| {
         device.signed_in_at > now
@@ -226,7 +226,7 @@ pub(crate) async fn signing_out(
 
 fn require_password(context: &RequestContext) -> Result<(), Refusal> {
     let uid = &context.user.uid;
-    match context.shared.accounts.look(|accounts| accounts.rank(uid)) {
+    match context.shared.accounts.read(|accounts| accounts.rank(uid)) {
         Rank::Guest => Err(forbidden(
             "a guest has no list of devices: choose a password first".to_owned(),
         )),

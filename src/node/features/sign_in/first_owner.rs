@@ -12,7 +12,7 @@ pub(super) async fn become_owner(
 ) -> Result<answer::Done, Refusal> {
     let shared = &context.shared;
     let uid = &context.user.uid;
-    if !shared.accounts.look(|accounts| accounts.is_member(uid)) {
+    if !shared.accounts.read(|accounts| accounts.is_member(uid)) {
         return Err(Refusal::new(
             ErrorCode::Forbidden,
             "set a password first: an owner needs one",

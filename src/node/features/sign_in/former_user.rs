@@ -43,7 +43,7 @@ pub(super) async fn claim(
     if former == *user {
         return Err(Refusal::field("token", "is your own"));
     }
-    let (is_guest, successor) = shared.accounts.look(|accounts| {
+    let (is_guest, successor) = shared.accounts.read(|accounts| {
         let nobody = |_: &Uid| false;
         let successor = accounts.former_users().successor(&former, nobody);
         (accounts.is_guest(&former), successor.cloned())
@@ -59,7 +59,7 @@ pub(super) async fn claim(
             uid: former.clone(),
             successor: Some(user.clone()),
             name: {
-                let people = shared.people();
+                let people = shared.lock_people();
                 let now = shared.now();
                 let is_free = people.names.still_free(&former, &people.presence, now);
                 let name = people.name(&former).cloned();
@@ -93,7 +93,7 @@ pub(super) fn returns_as_guest(shared: &Shared, uid: &Uid) -> Option<Change> {
         successor: None,
         name: None,
     };
-    shared.accounts.look(is_former).then_some(change)
+    shared.accounts.read(is_former).then_some(change)
 }
 
 /// If another user has claimed this guest account, cancels the claim, so that the guest is a separate user again. Call
@@ -112,7 +112,7 @@ pub(super) async fn return_to_guest(shared: &Shared, guest: Uid) {
 
 fn token_user(shared: &Shared, token: &str) -> Result<TokenUser, Refusal> {
     let user = {
-        let people = shared.people();
+        let people = shared.lock_people();
         let last_seen = |uid: &Uid| people.names.last_seen(uid);
         shared.tokens.check(token, shared.now(), last_seen)?
     };
@@ -129,7 +129,7 @@ pub(crate) fn open_conversations_of(shared: &Shared, guest: &Uid, user: &Uid) {
         // Waits until the guest account is offline, because the new account may not read its conversations before
         // that.
         let started = Instant::now();
-        while node.people().presence.is_here(&guest) {
+        while node.lock_people().presence.is_here(&guest) {
             if started.elapsed() > GUEST_LEAVES_WITHIN || node.stop.is_cancelled() {
                 return;
             }
@@ -139,7 +139,7 @@ pub(crate) fn open_conversations_of(shared: &Shared, guest: &Uid, user: &Uid) {
         let mut conversations = read.await.unwrap_or_default();
         conversations.sort_by_key(|conversation| Reverse(conversation.last));
         let labels: Vec<String> = {
-            let people = node.people();
+            let people = node.lock_people();
             let rooms = conversations.iter().map(|conversation| &conversation.room);
             let partners = rooms.filter_map(|room| people.shown_partner(room, &user));
             let partners = partners.filter(|partner| **partner != user);

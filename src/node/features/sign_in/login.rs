@@ -31,8 +31,8 @@ use crate::accounts::tokens::TokenUser;
 use crate::features::apps::app_of_token;
 use crate::features::team;
 use crate::handler::{Reply, Started, random_uid};
+use crate::hub::ChannelKey;
 use crate::online::names::{Stay, UID_CHARS};
-use crate::rooms::ChannelKey;
 use crate::session::rights::rights_of;
 use crate::session::{
     Answer, CodeExchange, Effect, Identity, NodeSession, Rights, SignIn, User, VerifiedUser,
@@ -237,7 +237,7 @@ pub(super) async fn check_password(
 ) -> Result<VerifiedUser, Refusal> {
     let has_accounts = shared
         .accounts
-        .look(|accounts| accounts.users().next().is_some());
+        .read(|accounts| accounts.users().next().is_some());
     if !has_accounts && !team::is_invite_only(shared) {
         let message = "nobody in this chat has a password yet: join without one";
         return Err(Refusal::new(ErrorCode::Forbidden, message));
@@ -251,7 +251,7 @@ pub(super) async fn check_password(
     let now = shared.now();
     let candidates = shared
         .accounts
-        .look(|accounts| accounts.sign_in_candidates(&key, now));
+        .read(|accounts| accounts.sign_in_candidates(&key, now));
     let hashes: Vec<_> = candidates.iter().map(|(_, hash, _)| hash.clone()).collect();
     let checking = when_queue_has_room(|| {
         shared
@@ -349,7 +349,7 @@ fn open(session: &mut NodeSession, request: SignIn) -> Result<Reply<answer::Sess
     let personal = shared.hub.enter(&ChannelKey::Personal(record.uid.clone()));
     if figures_only {
         // Without this, each request for statistics would leave a guest in the list of people.
-        shared.people().names.remove(&record.uid);
+        shared.lock_people().names.remove(&record.uid);
     } else {
         shared.remember(vec![record.clone()]);
     }
@@ -358,7 +358,7 @@ fn open(session: &mut NodeSession, request: SignIn) -> Result<Reply<answer::Sess
     } else {
         shared
             .accounts
-            .look(|accounts| rights_of(accounts, &record.uid))
+            .read(|accounts| rights_of(accounts, &record.uid))
     };
     let known_here = tokens::known(&shared, &record.uid);
     let mut known = claims.flatten().map_or(known_here, |(_, known)| known);
@@ -395,7 +395,7 @@ fn identify_app(session: &NodeSession, identity: Identity) -> Result<Identity, R
         return Ok(identity);
     };
     let accounts = &session.shared().accounts;
-    let (password_at, rooms) = accounts.look(|accounts| {
+    let (password_at, rooms) = accounts.read(|accounts| {
         let app = accounts.get(&uid).and_then(|account| account.app.as_ref());
         let rooms = app.map_or_else(Vec::new, |app| app.rooms.clone());
         (accounts.password_at(&uid), rooms)
@@ -416,7 +416,7 @@ fn identify_app(session: &NodeSession, identity: Identity) -> Result<Identity, R
 
 /// Returns the `session` frame for a user, with a new token.
 pub(super) fn session_frame(shared: &Shared, record: &UserRecord, user: &User) -> server::Session {
-    let (rank, former) = shared.accounts.look(|accounts| {
+    let (rank, former) = shared.accounts.read(|accounts| {
         let former = accounts.former_name(&record.uid, shared.now());
         (accounts.rank(&record.uid), former.map(ToString::to_string))
     });
@@ -500,7 +500,7 @@ fn identify(
                 // is behind. A sign-out, whether requested or caused by a new password, invalidates every device with
                 // an earlier sign-in time.
                 let earliest = |accounts: &Accounts| accounts.next_sign_in(&uid, now);
-                let at = signed_in_at.unwrap_or_else(|| shared.accounts.look(earliest));
+                let at = signed_in_at.unwrap_or_else(|| shared.accounts.read(earliest));
                 let user = TokenUser {
                     uid,
                     name,
@@ -546,7 +546,7 @@ pub(super) fn check_session(
 ) -> Result<(), Refusal> {
     let checked = shared
         .accounts
-        .look(|accounts| accounts.check_session(uid, sign_in, known));
+        .read(|accounts| accounts.check_session(uid, sign_in, known));
     checked.map_err(|Denial { kind, message }| {
         let code = match kind {
             SignedOut::Removed => ErrorCode::Forbidden,

@@ -13,7 +13,7 @@ use crate::store::SoftRow;
 
 /// Records that a session on this device has opened. The node keeps a list of devices only for members.
 pub fn device_opened(shared: &Arc<Shared>, session: SessionId, device: DeviceRecord) {
-    let rank = shared.accounts.look(|accounts| accounts.rank(&device.uid));
+    let rank = shared.accounts.read(|accounts| accounts.rank(&device.uid));
     if rank > Rank::Guest {
         lock(&shared.sign_in().open_devices).insert(session, device.clone());
         shared.save_soon(vec![SoftRow::Device(device)]);
@@ -68,7 +68,7 @@ pub fn announce_lost_password(shared: &Shared, uid: &Uid, device: Ts) {
     let now = shared.now();
     let replacement = shared
         .accounts
-        .look(|accounts| accounts.replacement(uid, now));
+        .read(|accounts| accounts.replacement(uid, now));
     let Some(replacement) = replacement.filter(|current| current.device == device) else {
         return;
     };

@@ -77,7 +77,7 @@ pub(super) async fn undo(
     let now = context.shared.now();
     let sign_in = context.user.sign_in();
     let by = Author::Self_ { uid: uid.clone() };
-    let (replacement, is_undone) = shared.accounts.look(|accounts| {
+    let (replacement, is_undone) = shared.accounts.read(|accounts| {
         let replacement = accounts.undoable_replacement(uid, sign_in, now);
         (replacement, accounts.has_undone_replacement(uid, now))
     });
@@ -86,7 +86,7 @@ pub(super) async fn undo(
             // An intruder who has replaced the password could also turn on a second factor, and so lock the member out.
             let factor = shared
                 .accounts
-                .look(|accounts| accounts.second_factor(uid).cloned());
+                .read(|accounts| accounts.second_factor(uid).cloned());
             let factor = factor.filter(|factor| factor.made.fact.ts > replacement.since);
             let removal = factor.map(|_| second_factor::removal(uid));
             let removes_factor = removal.is_some();
@@ -119,7 +119,7 @@ pub(super) fn undo_until(shared: &Shared, user: &User) -> Option<Ts> {
     let now = shared.now();
     let replacement = shared
         .accounts
-        .look(|accounts| accounts.undoable_replacement(&user.uid, sign_in, now));
+        .read(|accounts| accounts.undoable_replacement(&user.uid, sign_in, now));
     replacement.map(|replacement| replacement.until)
 }
 
@@ -152,7 +152,7 @@ impl RequestContext {
         let from = self.address;
         let shared = &self.shared;
         let uid = &self.user.uid;
-        let current = shared.accounts.look(|accounts| {
+        let current = shared.accounts.read(|accounts| {
             let account = accounts.get(uid);
             account.and_then(|account| account.password.clone())
         });
@@ -184,7 +184,7 @@ impl RequestContext {
             changes.extend(
                 shared
                     .accounts
-                    .look(|accounts| accounts.endings(Occasion::NewPassword, uid, None, now)),
+                    .read(|accounts| accounts.endings(Occasion::NewPassword, uid, None, now)),
             );
         }
         let by = Author::Self_ { uid: uid.clone() };
@@ -238,7 +238,7 @@ impl RequestContext {
         // Without the old password nothing is proved, and a second factor may yet refuse the change.
         if shared
             .accounts
-            .look(|accounts| accounts.second_factor(uid).is_none())
+            .read(|accounts| accounts.second_factor(uid).is_none())
         {
             end_sign_in(shared, &tries);
         }
@@ -259,11 +259,11 @@ impl RequestContext {
             let sign_in = self.user.sign_in();
             return Ok(shared
                 .accounts
-                .look(|accounts| accounts.has_just_set_password(uid, sign_in, now)));
+                .read(|accounts| accounts.has_just_set_password(uid, sign_in, now)));
         };
         let changed_at = shared
             .accounts
-            .look(|accounts| accounts.recent_password_change(uid, now));
+            .read(|accounts| accounts.recent_password_change(uid, now));
         let Some(changed_at) = changed_at.filter(|_| old != new) else {
             return Ok(false);
         };
@@ -284,7 +284,7 @@ impl RequestContext {
         let uid = &self.user.uid;
         let current = shared
             .accounts
-            .look(|accounts| accounts.get(uid)?.password.clone());
+            .read(|accounts| accounts.get(uid)?.password.clone());
         let current =
             current.ok_or_else(|| Refusal::new(ErrorCode::BadPassword, "you have no password"))?;
         begin_sign_in(shared, &password_change_key(uid))?;
@@ -313,7 +313,7 @@ impl RequestContext {
             return Err(Refusal::new(ErrorCode::BadPassword, message));
         }
         let accounts = &self.shared.accounts;
-        let check = accounts.look(|accounts| accounts.check_replaceable(uid, sign_in, now));
+        let check = accounts.read(|accounts| accounts.check_replaceable(uid, sign_in, now));
         let message = match check {
             Ok(()) => return Ok(()),
             Err(NotReplaced::NewDevice) if is_random => {
@@ -338,7 +338,7 @@ impl RequestContext {
 
     fn has_random_password(&self) -> bool {
         let accounts = &self.shared.accounts;
-        accounts.look(|accounts| accounts.has_random_password(&self.user.uid))
+        accounts.read(|accounts| accounts.has_random_password(&self.user.uid))
     }
 
     /// Returns whether this device has ever used a connection that was open to eavesdropping. If so, an eavesdropper
@@ -353,7 +353,7 @@ impl RequestContext {
 
     /// Returns the user's name, if it can be reserved for the user.
     fn reservable_name(&self) -> Result<UserName, Refusal> {
-        let people = self.shared.people();
+        let people = self.shared.lock_people();
         let now = self.shared.now();
         people
             .names
@@ -383,7 +383,7 @@ impl RequestContext {
     fn member_session(&self) -> Result<answer::Session, RequestError> {
         let shared = &self.shared;
         let uid = &self.user.uid;
-        let record = shared.people().names.record(uid).cloned();
+        let record = shared.lock_people().names.record(uid).cloned();
         let record = record
             .ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, "this account no longer exists"))?;
         Ok(session_frame(shared, &record, &self.user))

@@ -32,7 +32,7 @@ pub(crate) async fn end_everybodys(
     let now = shared.now();
     let (mut ended, groups) = shared
         .accounts
-        .look(|accounts| (summary(accounts), everybodys_endings(accounts, now)));
+        .read(|accounts| (summary(accounts), everybodys_endings(accounts, now)));
     if !is_dry_run {
         for changes in groups.chunks(PER_FACT_MAX).map(<[_]>::concat) {
             shared

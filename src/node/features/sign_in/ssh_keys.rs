@@ -24,7 +24,7 @@ pub(crate) async fn ssh_key(shared: &Shared, request: &SshKey) -> Result<SshKeyA
 }
 
 fn token_of(shared: &Shared, key: &KeyFingerprint) -> Option<String> {
-    let (uid, name, sign_in) = shared.accounts.look(|accounts| {
+    let (uid, name, sign_in) = shared.accounts.read(|accounts| {
         let tie = accounts.ssh_key_tie(key)?;
         Some((
             tie.uid.clone(),
@@ -32,7 +32,7 @@ fn token_of(shared: &Shared, key: &KeyFingerprint) -> Option<String> {
             tie.sign_in,
         ))
     })?;
-    let known = shared.people().names.record(&uid).cloned();
+    let known = shared.lock_people().names.record(&uid).cloned();
     let now = shared.now();
     let record = known.unwrap_or(UserRecord {
         uid,
@@ -44,11 +44,11 @@ fn token_of(shared: &Shared, key: &KeyFingerprint) -> Option<String> {
 }
 
 async fn tie(shared: &Shared, key: &KeyFingerprint, token: &str) -> Result<(), Refusal> {
-    let last_seen = |uid: &Uid| shared.people().names.last_seen(uid);
+    let last_seen = |uid: &Uid| shared.lock_people().names.last_seen(uid);
     let user = check_token(shared, &shared.tokens, token, last_seen)?;
     let uid = user.uid;
     let sign_in = user.sign_in;
-    let (rank, is_tied, sign_outs) = shared.accounts.look(|accounts| {
+    let (rank, is_tied, sign_outs) = shared.accounts.read(|accounts| {
         let current = accounts.ssh_key_tie(key);
         let is_tied = current
             .is_some_and(|tie| tie.uid == uid && tie.sign_in == sign_in && tie.made.names_secret());
@@ -92,7 +92,7 @@ async fn tie(shared: &Shared, key: &KeyFingerprint, token: &str) -> Result<(), R
 
 /// Names the user's devices that have an SSH key after it. Adds those whose record has expired, because a key does not.
 pub(super) fn list_keys(shared: &Shared, uid: &Uid, devices: &mut Vec<DeviceRecord>) {
-    let keys: Vec<_> = shared.accounts.look(|accounts| {
+    let keys: Vec<_> = shared.accounts.read(|accounts| {
         let ties = accounts.ssh_keys_of(uid);
         ties.map(|tie| (tie.sign_in.at, format!("SSH {}", tie.key)))
             .collect()

@@ -66,7 +66,7 @@ pub(super) async fn invitation(
 pub(super) fn valid_invitations(shared: &Shared) -> Vec<(TicketId, TicketCode, Ts)> {
     let secret = &shared.config.secret;
     let now = shared.now();
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         let valid = accounts.team.invitations.iter().filter_map(|(id, salt)| {
             let expires = accounts.ticket(id, now)?.expires;
             let mut secrets = std::iter::once(secret).chain(secret.former());
@@ -90,7 +90,7 @@ fn code_of(secret: &Secret, salt: &str) -> TicketCode {
 /// `forbidden`, if the chat has an owner; `unavailable`.
 pub async fn owner_link(shared: &Shared) -> Result<TicketInfo, Refusal> {
     let _alone = shared.redeeming.lock().await;
-    if shared.accounts.look(Accounts::has_owner) {
+    if shared.accounts.read(Accounts::has_owner) {
         let message = "this chat has an owner: `chat user role NAME owner` appoints another one, and `chat user \
                        reset-password NAME` lets one choose a new password";
         return Err(forbidden(message.to_owned()));

@@ -74,11 +74,11 @@ pub(crate) async fn make_with_terms(
         NewTicket::Password { user } => {
             actor.require(Rank::Administrator, "reset passwords")?;
             let (uid, name) = find_user(shared, &user)?;
-            if shared.accounts.look(|accounts| accounts.is_app(&uid)) {
+            if shared.accounts.read(|accounts| accounts.is_app(&uid)) {
                 let message = format!("{name} is an app, which has a token and no password");
                 return Err(forbidden(message));
             }
-            let rank = shared.accounts.look(|accounts| accounts.rank(&uid));
+            let rank = shared.accounts.read(|accounts| accounts.rank(&uid));
             actor.require_above(rank, name.as_str())?;
             check_not_removed(shared, &uid, &name)?;
             let is_unclaimed = |accounts: &Accounts| {
@@ -88,7 +88,7 @@ pub(crate) async fn make_with_terms(
                         .profile(&uid)
                         .is_some_and(|profile| profile.guest || actor.user.is_some())
             };
-            if shared.accounts.look(is_unclaimed) {
+            if shared.accounts.read(is_unclaimed) {
                 return Err(forbidden(format!(
                     "{name} was imported, and has no account yet: the operator hands it over with chat import claim"
                 )));
@@ -220,7 +220,7 @@ pub(super) fn revocable_ticket(
         let clone = |(id, ticket): (&TicketId, &Ticket)| (id.clone(), ticket.clone());
         shared
             .accounts
-            .look(|accounts| listed.extend(accounts.overused_tickets().map(clone)));
+            .read(|accounts| listed.extend(accounts.overused_tickets().map(clone)));
     }
     let code = TicketCode::parse(id)
         .ok()
@@ -240,7 +240,7 @@ pub(super) fn listed_tickets(shared: &Shared, actor: &Actor) -> Vec<(TicketId, T
             *rank >= Rank::Administrator && !is_device
         }
     };
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         let valid = accounts.tickets(shared.now());
         let listed = valid
             .chain(accounts.paused_invitations(shared.now()))
@@ -277,7 +277,7 @@ pub(super) fn describe_ticket(
         TicketPurpose::Invite { .. } => ("invite", by),
         TicketPurpose::Password { uid } => ("password", Some(uid)),
     };
-    let people = shared.people();
+    let people = shared.lock_people();
     let name = user.and_then(|uid| people.name(uid));
     TicketInfo {
         r#for: kind.to_owned(),
@@ -325,7 +325,7 @@ pub(super) async fn redeem(
             // This check comes last, so that a wrong guess at the current password uses the ticket up.
             let current = shared
                 .accounts
-                .look(|accounts| accounts.get(&uid)?.password.clone());
+                .read(|accounts| accounts.get(&uid)?.password.clone());
             if let Some((new, current)) = password.zip(current)
                 && is_password_of(shared, &new, &current, from).await?
             {
@@ -334,7 +334,7 @@ pub(super) async fn redeem(
             changes.extend(
                 shared
                     .accounts
-                    .look(|accounts| accounts.endings(Occasion::Reset, &uid, None, now)),
+                    .read(|accounts| accounts.endings(Occasion::Reset, &uid, None, now)),
             );
             (uid, name, changes)
         }
@@ -373,7 +373,7 @@ pub(super) async fn redeem(
         wait_for_confirmations(shared).await;
         tell_of_team_link(shared, &uid, &fact.changes).await;
     }
-    let password_at = shared.accounts.look(|accounts| accounts.password_at(&uid));
+    let password_at = shared.accounts.read(|accounts| accounts.password_at(&uid));
     Ok(VerifiedUser {
         uid,
         name,
@@ -486,7 +486,7 @@ async fn new_password(
         replaces_lost_on: None,
     };
     let has_name = |accounts: &Accounts| accounts.get(&uid).is_some_and(|a| a.name.is_some());
-    if shared.accounts.look(has_name) {
+    if shared.accounts.read(has_name) {
         return Ok(vec![password]);
     }
     Ok(vec![password, Change::Name { uid, name }])
@@ -497,7 +497,7 @@ pub(super) fn find(shared: &Shared, code: &TicketCode) -> Result<(TicketId, Tick
     let now = shared.now();
     let mut ids =
         hashes_of(shared, code).flat_map(|hash| [TicketId::of_owner_link(&hash), TicketId(hash)]);
-    let found = shared.accounts.look(|accounts| {
+    let found = shared.accounts.read(|accounts| {
         ids.find_map(|id| {
             let ticket = accounts.ticket(&id, now)?.clone();
             Some((id, ticket))
@@ -514,6 +514,6 @@ fn id_of(shared: &Shared, code: &TicketCode) -> TicketId {
 }
 
 fn name_of(shared: &Shared, uid: &Uid) -> Result<UserName, Refusal> {
-    let name = shared.people().name(uid).cloned();
+    let name = shared.lock_people().name(uid).cloned();
     name.ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, "this account no longer exists"))
 }

@@ -26,7 +26,7 @@ pub(super) fn unless_revoked(
     let Some(user) = user else {
         return unjudged(refusal);
     };
-    let (has_no_account, removed_at) = shared.accounts.look(|accounts| {
+    let (has_no_account, removed_at) = shared.accounts.read(|accounts| {
         let verdict = accounts.check_device(&user.uid, user.sign_in);
         (
             accounts.is_guest(&user.uid) && matches!(verdict, Ok(()) | Err(SignedOut::Closed)),
@@ -42,10 +42,10 @@ pub(super) fn unless_revoked(
             || shared.unrecorded_restore().is_some()
             || shared
                 .accounts
-                .look(|accounts| accounts.team.restores.iter().any(has_lost_token))
+                .read(|accounts| accounts.team.restores.iter().any(has_lost_token))
     };
     let is_unseen_guest = || {
-        shared.people().names.last_seen(&user.uid).is_none()
+        shared.lock_people().names.last_seen(&user.uid).is_none()
             && shared.now().0.saturating_sub(user.issued_at.0) <= TOKEN_VALID_US
     };
     match refusal.code {

@@ -16,7 +16,7 @@ pub(super) async fn health(
     let rank = context
         .shared
         .accounts
-        .look(|accounts| accounts.rank(&context.user.uid));
+        .read(|accounts| accounts.rank(&context.user.uid));
     if context.user.rights != Rights::Everything || rank < Rank::Administrator {
         require_operator(context)?;
     }

@@ -75,7 +75,7 @@ pub(super) async fn checkup(shared: &Shared) -> Checkup {
 }
 
 fn alarm_delivery(shared: &Shared) -> AlarmDelivery {
-    let mut owners: Vec<_> = shared.accounts.look(|accounts| {
+    let mut owners: Vec<_> = shared.accounts.read(|accounts| {
         let owners = accounts
             .users()
             .filter(|(_, account)| account.rank == Rank::Owner && !account.removed);
@@ -92,7 +92,7 @@ fn alarm_delivery(shared: &Shared) -> AlarmDelivery {
             .iter()
             .filter_map(|(id, _)| shared.notifications().problem(id));
         let failing = problems.count();
-        let settings = shared.accounts.look(|accounts| accounts.settings(&uid));
+        let settings = shared.accounts.read(|accounts| accounts.settings(&uid));
         let has_quiet_times =
             settings.quiet_hours().is_some() || notifications::paused_until(shared, &uid).is_some();
         OwnerReach {
@@ -137,7 +137,7 @@ pub fn own_figures(shared: &Shared) -> NodeFigures {
     // may take it too.
     let busy = metrics.busy_rooms.top(TOP_ROOMS);
     let top_rooms = {
-        let people = shared.people();
+        let people = shared.lock_people();
         let figures = |(room, messages): (RoomName, u64)| RoomFigures {
             users: people.presence.total(&room),
             room: shared.access().open_name(&room).to_string(),

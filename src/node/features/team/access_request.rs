@@ -48,7 +48,7 @@ pub(super) async fn set_access(
         kept.extend(
             shared
                 .accounts
-                .look(|accounts| accounts.kept().cloned().collect::<Vec<_>>()),
+                .read(|accounts| accounts.kept().cloned().collect::<Vec<_>>()),
         );
         kept.sort_unstable();
         kept.dedup();
@@ -76,7 +76,7 @@ pub(super) async fn set_access(
 
 /// Returns whether the chat is invite-only, and all these people may stay.
 pub(super) fn is_closed_with(shared: &Shared, kept: &[Uid]) -> bool {
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         let known: HashSet<&Uid> = accounts.kept().collect();
         accounts.access() == Access::Closed
             && kept
@@ -90,7 +90,7 @@ fn access_answer(
     keep: Vec<PersonInfo>,
     nodes: Vec<UnconfirmedNode>,
 ) -> answer::Access {
-    let access = shared.accounts.look(|accounts| accounts.access());
+    let access = shared.accounts.read(|accounts| accounts.access());
     answer::Access {
         room: None,
         access,

@@ -68,7 +68,7 @@ pub(super) async fn exposure_changed(shared: &Shared) {
 
 pub(super) fn pending_access(shared: &Shared) -> PendingAccess {
     let setup = shared.team();
-    let (is_decided, began_at) = shared.accounts.look(|accounts| {
+    let (is_decided, began_at) = shared.accounts.read(|accounts| {
         (
             accounts.team.is_access_decided,
             accounts.team.began_locally_at,
@@ -90,8 +90,8 @@ pub(super) fn pending_access(shared: &Shared) -> PendingAccess {
 /// An older chat without an owner has no facts that contradict the beginning which an empty node has recorded before the
 /// others found it. But its guests were there earlier.
 pub(super) fn look_for_older_guests(shared: &Shared) {
-    let people = shared.people();
-    let has_older_guests = shared.accounts.look(|accounts| {
+    let people = shared.lock_people();
+    let has_older_guests = shared.accounts.read(|accounts| {
         let Some(began_at) = accounts.team.began_locally_at else {
             return false;
         };
@@ -113,7 +113,7 @@ pub(crate) fn announced_access(shared: &Shared) -> Access {
     if is_starting_team || pending_access(shared) == PendingAccess::Closing {
         Access::Closed
     } else {
-        shared.accounts.look(Accounts::access)
+        shared.accounts.read(Accounts::access)
     }
 }
 
@@ -131,7 +131,7 @@ pub(crate) async fn start_team(shared: &Shared, is_own_log: bool) -> Result<(), 
         let _ = store_opening(shared).await;
         return Ok(());
     }
-    let is_known = shared.accounts.look(|accounts| {
+    let is_known = shared.accounts.read(|accounts| {
         accounts.team.is_access_decided || accounts.team.began_locally_at.is_some()
     });
     let may_begin = !is_own_log && !is_known && shared.team().decides_access.load(Relaxed);
@@ -147,7 +147,7 @@ pub(crate) async fn start_team(shared: &Shared, is_own_log: bool) -> Result<(), 
 }
 
 async fn apply_team_option(shared: &Shared, name: String, is_own_log: bool) -> Result<(), Refusal> {
-    let team = shared.accounts.look(|accounts| accounts.team.clone());
+    let team = shared.accounts.read(|accounts| accounts.team.clone());
     let closes = (team.began_as_trial || !team.has_had_owner())
         && !team.is_access_decided
         && guests_with_a_name(shared).len() <= KEPT_GUESTS_MAX
@@ -181,7 +181,7 @@ pub(super) async fn store_closing(shared: &Shared, name: String) -> Result<(), R
     let start = Change::TeamStarted { name };
     if shared
         .accounts
-        .look(|accounts| accounts.team.has_had_owner())
+        .read(|accounts| accounts.team.has_had_owner())
     {
         // A fact that both starts a team and closes a chat with an owner is void.
         decide_as_machine(shared, vec![closing]).await?;
@@ -204,9 +204,9 @@ async fn decide_as_machine(shared: &Shared, changes: Vec<Change>) -> Result<(), 
 
 /// Those who were seen last come first.
 fn guests_with_a_name(shared: &Shared) -> Vec<Uid> {
-    let people = shared.people();
+    let people = shared.lock_people();
     let mut guests = Vec::from_iter(people.names.records());
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         guests.retain(|user| accounts.is_guest(&user.uid) && !people.names.is_script(&user.uid));
     });
     guests.sort_by_key(|guest| Reverse(guest.last_seen));
@@ -218,7 +218,7 @@ fn guests_with_a_name(shared: &Shared) -> Vec<Uid> {
 async fn is_chat_unused(shared: &Shared, oldest: Version) -> Result<bool, Refusal> {
     let has_accounts = shared
         .accounts
-        .look(|accounts| accounts.users().next().is_some());
+        .read(|accounts| accounts.users().next().is_some());
     if has_accounts || !shared.store.held().is_empty() {
         return Ok(false);
     }

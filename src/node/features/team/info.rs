@@ -25,7 +25,7 @@ pub(crate) fn team_info(shared: &Shared, rank: Option<Rank>) -> TeamInfo {
             .iter()
             .map(|room| shared.access().open_name(room).to_string())
             .collect(),
-        welcome: rank == Some(Rank::Owner) && shared.accounts.look(is_due),
+        welcome: rank == Some(Rank::Owner) && shared.accounts.read(is_due),
         exposed: rank >= Some(Rank::Administrator) && is_exposed(shared),
         url: shared.public_url().map(|url| url.to_string()),
         trial: rank.and_then(|_| trial::trial_info(shared)),
@@ -46,7 +46,7 @@ fn changes_offline_copies(shared: &Shared, change: &Change) -> bool {
         Change::OfflineCopies { .. } | Change::Restored(_) => true,
         Change::Erased { .. } => shared
             .accounts
-            .look(|accounts| !accounts.team.restores.is_empty()),
+            .read(|accounts| !accounts.team.restores.is_empty()),
         _ => false,
     }
 }
@@ -54,7 +54,7 @@ fn changes_offline_copies(shared: &Shared, change: &Change) -> bool {
 /// Tells the watchers how these facts change what they know about the team.
 pub(crate) fn announce_team(shared: &Shared, facts: &[Arc<Fact>]) {
     let has_news_of_ranks =
-        || is_reachable(shared) || shared.accounts.look(|accounts| accounts.team.is_started());
+        || is_reachable(shared) || shared.accounts.read(|accounts| accounts.team.is_started());
     let mut concerns_all = false;
     let mut ranked = Vec::new();
     for change in facts.iter().flat_map(|fact| &fact.changes) {
@@ -66,7 +66,7 @@ pub(crate) fn announce_team(shared: &Shared, facts: &[Arc<Fact>]) {
             | Change::RoomRenamed { room, .. }
             | Change::RoomArchived { room, .. } => {
                 let is_listed = |accounts: &Accounts| accounts.team.rooms.contains(room);
-                concerns_all |= shared.accounts.look(is_listed);
+                concerns_all |= shared.accounts.read(is_listed);
             }
             change if changes_offline_copies(shared, change) => {
                 shared.tell_watchers(&shared.watchers.all(), ServerFrame::OfflineCopyChanged {});
@@ -83,7 +83,7 @@ fn tell_of_team(shared: &Shared, is_concerned: impl Fn(&Uid, Rank) -> bool) {
     let watchers = shared.watchers.all();
     for rank in [Rank::Guest, Rank::Member, Rank::Administrator, Rank::Owner] {
         let is_told = |uid: &&Uid| {
-            shared.accounts.look(|accounts| accounts.rank(uid)) == rank && is_concerned(uid, rank)
+            shared.accounts.read(|accounts| accounts.rank(uid)) == rank && is_concerned(uid, rank)
         };
         let body = ServerFrame::Team(team_info(shared, Some(rank)));
         shared.tell_watchers(watchers.iter().filter(is_told), body);
@@ -96,7 +96,7 @@ pub(crate) fn newcomers(shared: &Shared, changes: &[Change]) -> Vec<Uid> {
         Change::Password { uid, .. } => Some(uid),
         _ => None,
     });
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         users
             .filter(|uid| accounts.is_guest(uid))
             .cloned()
@@ -107,7 +107,7 @@ pub(crate) fn newcomers(shared: &Shared, changes: &[Change]) -> Vec<Uid> {
 /// In a team's chat, the name of a new member notifies them within a sentence only with `@`: "I will check" is not for Will.
 pub(crate) fn defaults_of(shared: &Shared, newcomers: &[Uid]) -> Vec<Change> {
     let is_team =
-        !newcomers.is_empty() && shared.accounts.look(|accounts| accounts.team.is_started());
+        !newcomers.is_empty() && shared.accounts.read(|accounts| accounts.team.is_started());
     let settings = newcomers
         .iter()
         .filter(|_| is_team)
@@ -150,7 +150,7 @@ pub fn is_invite_only(shared: &Shared) -> bool {
 pub fn awaits_owner(shared: &Shared) -> bool {
     let (is_started, has_owner) = shared
         .accounts
-        .look(|accounts| (accounts.team.is_started(), accounts.has_owner()));
+        .read(|accounts| (accounts.team.is_started(), accounts.has_owner()));
     let is_closing = pending_access(shared) == PendingAccess::Closing;
     !has_owner && (is_closing || (is_started && is_invite_only(shared)))
 }

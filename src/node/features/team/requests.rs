@@ -36,7 +36,7 @@ pub(super) async fn set(
     actor.require(Rank::Administrator, "set up the team")?;
     let name = name.as_deref().map(parse_team_name).transpose()?;
     let rooms = rooms.map(|rooms| open_rooms(shared, rooms)).transpose()?;
-    let before = shared.accounts.look(|accounts| accounts.team.clone());
+    let before = shared.accounts.read(|accounts| accounts.team.clone());
     let name = name.filter(|name| name != before.name().unwrap_or_default());
     let rooms = rooms.filter(|rooms| *rooms != before.rooms);
     let welcomed = welcomed.filter(|new| actor.rank() == Rank::Owner && *new != before.is_welcomed);

@@ -178,11 +178,11 @@ fn possible_followers(
                 users.extend(
                     shared
                         .accounts
-                        .look(|accounts| accounts.groups.members_since(&word, thread.first)),
+                        .read(|accounts| accounts.groups.members_since(&word, thread.first)),
                 );
             }
             Participant::Author(uid) => {
-                let people = shared.people();
+                let people = shared.lock_people();
                 let successor = people.names.successor(&uid, &people.presence).cloned();
                 users.insert(successor.unwrap_or(uid));
             }
@@ -191,7 +191,7 @@ fn possible_followers(
     let is_person = |uid: &Uid| {
         shared
             .accounts
-            .look(|accounts| !accounts.is_app(uid) && !accounts.is_removed(uid))
+            .read(|accounts| !accounts.is_app(uid) && !accounts.is_removed(uid))
     };
     users.retain(|uid| is_person(uid) && shared.access().may_see(&thread.room, uid));
     Ok(users)

@@ -41,7 +41,7 @@ pub(super) async fn summaries(
     };
     let (roots, mut threads, broadcasts) = context.shared.store.read(read).await?;
     context.check_still_visible(&room)?;
-    let people = context.shared.people();
+    let people = context.shared.lock_people();
     for thread in &mut threads {
         for mut user in std::mem::take(&mut thread.people) {
             user.uid = people.names.holder(&user.uid).clone();

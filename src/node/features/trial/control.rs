@@ -107,7 +107,7 @@ pub(crate) fn trial_control(shared: &Shared) -> Option<&TrialControl> {
         .control
         .get()
         .filter(|control| !control.is_reachable.load(Ordering::Relaxed))?;
-    (shared.accounts.look(|accounts| accounts.access().is_open()) && !team::is_reachable(shared))
+    (shared.accounts.read(|accounts| accounts.access().is_open()) && !team::is_reachable(shared))
         .then_some(control)
 }
 

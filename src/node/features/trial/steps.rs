@@ -28,7 +28,7 @@ pub(super) async fn run_step(
     };
     if actor
         .uid()
-        .is_some_and(|uid| shared.accounts.look(|accounts| accounts.rank(uid)) < Rank::Owner)
+        .is_some_and(|uid| shared.accounts.read(|accounts| accounts.rank(uid)) < Rank::Owner)
     {
         let why = "only the owner can do this: use the link or the code that the trial printed at its start";
         return Err(forbidden(why));

@@ -147,7 +147,7 @@ impl Counter<'_> {
         names.extend(RoomName::parse(FIRST_ROOM));
         self.shared
             .accounts
-            .look(|accounts| names.extend(accounts.rooms.rooms_of(uid).cloned()));
+            .read(|accounts| names.extend(accounts.rooms.rooms_of(uid).cloned()));
         let mut rooms: BTreeSet<RoomKey> = names.into_iter().map(RoomKey::Room).collect();
         rooms.extend(reader.visited_rooms(uid)?);
         let active = self
@@ -177,7 +177,7 @@ impl Counter<'_> {
                 let partner = stored.room.other_side(identity);
                 let partner = partner.filter(|partner| identity == uid || *partner != uid);
                 let partner =
-                    partner.map(|partner| self.shared.people().names.holder(partner).clone());
+                    partner.map(|partner| self.shared.lock_people().names.holder(partner).clone());
                 found.extend(partner.map(|partner| RoomKey::direct(uid, &partner)));
             }
         }
@@ -197,7 +197,10 @@ impl Counter<'_> {
     }
 
     fn count_into(&self, mut counted: Counted) -> Result<Counted, StoreError> {
-        let stored_rooms = self.shared.people().stored_rooms(&counted.room, self.uid);
+        let stored_rooms = self
+            .shared
+            .lock_people()
+            .stored_rooms(&counted.room, self.uid);
         for stored in stored_rooms {
             let state = self.read_state(&counted.room, stored)?;
             counted.membership = state.membership;

@@ -150,7 +150,7 @@ fn notify_added_people(
 fn ignores(shared: &Shared, uid: &Uid, author: &Uid) -> bool {
     let ignored = shared
         .accounts
-        .look(|accounts| accounts.settings(uid).ignore);
+        .read(|accounts| accounts.settings(uid).ignore);
     ignored.iter().flatten().any(|user| user.uid == *author)
 }
 
@@ -290,7 +290,7 @@ fn absent_and_notified(
         shared.watchers.contains(uid)
             && *uid != message.uid
             && (!shared.has_session_in(uid, &key)
-                || shared.people().presence.has_session_outside(uid, room))
+                || shared.lock_people().presence.has_session_outside(uid, room))
             && shared.access().may_see(&key, uid)
             && !ignores(shared, uid, &message.uid)
     });
@@ -300,7 +300,7 @@ fn absent_and_notified(
 /// Records for this node's users in the room that they were online at the time of a message with `@here`.
 async fn record_here(shared: &Shared, room: &RoomName, author: &Uid, ts: Ts) {
     let users: Vec<Uid> = {
-        let people = shared.people();
+        let people = shared.lock_people();
         let users = people.presence.users(room, usize::MAX).into_iter();
         let users = users.map(|user| user.uid);
         users

@@ -7,8 +7,8 @@ use chat_protocol::{RoomKey, ServerFrame, Uid, VersionVector, answer, request};
 use super::marks;
 use crate::features::rooms;
 use crate::handler::{RequestContext, RequestError};
+use crate::hub::{ChannelKey, Except};
 use crate::online::presence::SessionId;
-use crate::rooms::{ChannelKey, Except};
 use crate::shared::Shared;
 use crate::store::{HeldLogs, Reader, SoftRow, StoreError};
 

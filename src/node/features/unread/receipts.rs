@@ -56,7 +56,7 @@ pub(super) async fn save_or_show(
 ) -> Result<Either<answer::Receipts, answer::Done>, Refusal> {
     let shared = &context.shared;
     let uid = context.user.uid.clone();
-    if shared.accounts.look(|accounts| accounts.is_guest(&uid)) {
+    if shared.accounts.read(|accounts| accounts.is_guest(&uid)) {
         return Err(Refusal::new(
             ErrorCode::Forbidden,
             "only members have receipts",

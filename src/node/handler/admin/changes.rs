@@ -65,7 +65,7 @@ impl Attempt<'_> {
             .admin
             .shared
             .accounts
-            .look(|accounts| accounts.rank(&uid));
+            .read(|accounts| accounts.rank(&uid));
         self.admin.actor.require_above(rank, name.as_str())?;
         Ok(Target { uid, name, rank })
     }

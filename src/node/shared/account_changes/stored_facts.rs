@@ -92,7 +92,7 @@ impl Shared {
     async fn record_former_secret(&self) {
         let missing = self
             .accounts
-            .look(|accounts| accounts.secrets.missing_replacement());
+            .read(|accounts| accounts.secrets.missing_replacement());
         if let Some(change) = missing.filter(|_| !self.accounts.held().is_empty())
             && let Err(error) = self.decide(Author::Machine, "", vec![change]).await
         {

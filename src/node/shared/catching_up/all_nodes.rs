@@ -39,7 +39,7 @@ impl Shared {
             let held = self.store.held();
             awaited.retain(|name, goal| {
                 if goal.is_none() {
-                    let progress = self.progress();
+                    let progress = self.lock_progress();
                     let announced = progress.events_announced_since(name, asked_at);
                     *goal = announced
                         .filter(|events| events.get(&origin) >= own_seq)

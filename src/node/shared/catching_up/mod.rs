@@ -200,7 +200,7 @@ impl Shared {
     /// Returns the restore of this data folder, until the chat has a fact about it.
     pub(crate) fn unrecorded_restore(&self) -> Option<RestoredFrom> {
         let own = lock(&self.catch_up.record).restore?;
-        let is_recorded = self.accounts.look(|accounts| {
+        let is_recorded = self.accounts.read(|accounts| {
             let mut known = accounts.team.restores.iter();
             known.any(|restore| {
                 restore.backup_at == own.backup_at && restore.restored_at >= own.restored_at
@@ -213,7 +213,7 @@ impl Shared {
     pub(crate) fn has_events_of_peers(&self) -> bool {
         !self.catch_up.has_built_in_engine()
             || self
-                .compared_progress()
+                .lock_compared_progress()
                 .up_to_date_as_of(self.started.elapsed())
                 .is_some()
     }
@@ -355,7 +355,7 @@ impl Shared {
         self.save_record().await;
         if self.replicator().nodes().is_empty() {
             // The chat begins or goes on with this node's data.
-            self.progress().lacks_soft_rows = false;
+            self.lock_progress().lacks_soft_rows = false;
         }
         if waited >= ALONE_WAIT {
             tracing::info!("the node no longer waits for other nodes");
@@ -367,7 +367,7 @@ impl Shared {
 
     fn let_people_in(&self) {
         if !self.accounts.is_current() {
-            self.progress()
+            self.lock_progress()
                 .hold_jobs(self.notifications().waits().settle);
         }
         self.accounts.set_current();
@@ -421,7 +421,7 @@ impl Shared {
         };
         let surveyed = survey(self.replicator(), &facts, peer_states, &nodes);
         // Another empty node may have begun a new chat, which has facts too.
-        if !events.is_empty() || self.accounts.look(|accounts| accounts.team.has_had_owner()) {
+        if !events.is_empty() || self.accounts.read(|accounts| accounts.team.has_had_owner()) {
             lock(&self.catch_up.data_missing).take();
         }
         Surroundings {

@@ -72,8 +72,8 @@ impl Knowledge for Shared {
     }
 
     fn holds_jobs(&self) -> bool {
-        let is_held = self.progress().holds_jobs();
-        is_held && self.compared_progress().holds_jobs()
+        let is_held = self.lock_progress().holds_jobs();
+        is_held && self.lock_compared_progress().holds_jobs()
     }
 
     fn has_reachable_facts(&self) -> bool {
@@ -82,7 +82,7 @@ impl Knowledge for Shared {
     }
 
     fn has_facts_of_majority(&self) -> bool {
-        self.compared_progress().has_facts_of_majority()
+        self.lock_compared_progress().has_facts_of_majority()
     }
 
     fn has_facts_of_all(&self) -> bool {
@@ -137,16 +137,18 @@ impl Shared {
 
     /// Returns the other machines' nodes that may have facts which this one lacks.
     pub(crate) fn unconfirmed_nodes(&self) -> Vec<String> {
-        let progress = self.compared_progress();
+        let progress = self.lock_compared_progress();
         progress.unconfirmed().into_iter().cloned().collect()
     }
 
     /// Returns whether other nodes would serve people better, because this one still fetches their data.
     pub(crate) fn is_filling(&self) -> bool {
-        if self.progress().is_filled() {
+        if self.lock_progress().is_filled() {
             return false;
         }
-        let is_filling = self.compared_progress().is_filling(self.started.elapsed());
+        let is_filling = self
+            .lock_compared_progress()
+            .is_filling(self.started.elapsed());
         is_filling && self.backlog().is_some_and(|backlog| !backlog.is_stuck)
     }
 
@@ -154,7 +156,7 @@ impl Shared {
     pub(crate) fn backlog(&self) -> Option<Backlog> {
         let files = self.files().backlog();
         let now = self.started.elapsed();
-        let progress = self.compared_progress();
+        let progress = self.lock_compared_progress();
         let as_of = progress.up_to_date_as_of(now);
         let missing = progress.missing();
         drop(progress);
@@ -181,16 +183,16 @@ impl Shared {
     }
 
     pub(crate) fn hear_announcement(&self, link: PeerLink, name: &str, news: Announcement<'_>) {
-        self.progress()
+        self.lock_progress()
             .hear(self.started.elapsed(), link, name, news);
     }
 
     pub(crate) fn note_soft_rows_stored(&self, peer: &Origin, rev: u64) {
-        self.progress().soft_rows_stored(peer, rev);
+        self.lock_progress().soft_rows_stored(peer, rev);
     }
 
     pub(crate) fn forget_announcements(&self, link: &PeerLink) {
-        self.progress().link_lost(link);
+        self.lock_progress().link_lost(link);
     }
 
     /// The engine remembers the nodes of the last 30 days even if the roster was lost.
@@ -204,13 +206,13 @@ impl Shared {
             && self.replicator().nodes().iter().all(|node| node.up)
     }
 
-    pub(super) fn progress(&self) -> MutexGuard<'_, Progress> {
+    pub(super) fn lock_progress(&self) -> MutexGuard<'_, Progress> {
         let mut progress = lock(&self.catch_up.progress);
         progress.heartbeat(self.started.elapsed(), self.clock.wall());
         progress
     }
 
-    pub(super) fn compared_progress(&self) -> MutexGuard<'_, Progress> {
+    pub(super) fn lock_compared_progress(&self) -> MutexGuard<'_, Progress> {
         let linked = self.replicator().nodes().into_iter().filter(|node| node.up);
         let roster = lock(&self.health.record).roster.nodes_of_other_processes();
         let own = OwnState {
@@ -224,7 +226,7 @@ impl Shared {
                 .iter()
                 .for_each(|name| self.assume_announcement(name));
         }
-        let mut progress = self.progress();
+        let mut progress = self.lock_progress();
         progress.compare(self.started.elapsed(), own);
         progress
     }

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use chat_protocol::bridge::{EventPosition, Handle, SessionId, ToBridge};
 use chat_protocol::{Origin, RoomName, Seq, Uid, VersionVector};
 
+use crate::hub::{ChannelKey, Except, RingLine, SubscriptionId};
 use crate::online::presence;
-use crate::rooms::{ChannelKey, Except, RingLine, SubscriptionId};
 
 /// The channels to which a web bridge's link has subscribed. A channel carries the frames for one room or for one user.
 #[derive(Debug, Default)]

@@ -10,7 +10,7 @@ use tokio::time::Instant;
 use super::channels::link_position;
 use super::link::BridgeLink;
 use crate::features::sign_in;
-use crate::rooms::{Cursor, Reach, SubscriptionId, SubscriptionStart};
+use crate::hub::{Cursor, Reach, SubscriptionId, SubscriptionStart};
 use crate::session::{Answer, Effect};
 use crate::transport::replay::LogReplay;
 

@@ -12,7 +12,7 @@ use super::channels::{AheadSessions, link_position};
 use super::link::BridgeLink;
 use super::sessions::Resumption;
 use crate::features::{rooms, sign_in};
-use crate::rooms::{ChannelKey, SubscriptionId};
+use crate::hub::{ChannelKey, SubscriptionId};
 use crate::transport::replay::ReplayPage;
 
 impl BridgeLink {
@@ -191,7 +191,7 @@ impl BridgeLink {
         {
             // Users may have joined or left while these sessions moved here, and the sessions got no notice of it. So
             // all sessions in the room get the current list of users.
-            let present = self.shared.people().present(room, label).encode();
+            let present = self.shared.lock_people().present(room, label).encode();
             if let Ok(json) = std::str::from_utf8(&present) {
                 let nobody = BTreeSet::new();
                 heard.write(

@@ -142,8 +142,8 @@ impl Mode {
     pub(super) fn convert_lines(&mut self, output: &mut Vec<u8>, start: usize, shared: &Shared) {
         if let Mode::Text(text) = self {
             let lines = output.split_off(start);
-            let is_guest = |uid: &Uid| shared.accounts.look(|accounts| accounts.is_guest(uid));
-            let is_app = |uid: &Uid| shared.accounts.look(|accounts| accounts.is_app(uid));
+            let is_guest = |uid: &Uid| shared.accounts.read(|accounts| accounts.is_guest(uid));
+            let is_app = |uid: &Uid| shared.accounts.read(|accounts| accounts.is_app(uid));
             text.frame_lines(&lines, is_guest, is_app, output);
         }
     }

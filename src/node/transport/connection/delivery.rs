@@ -6,7 +6,7 @@ use tokio::time::Instant;
 
 use super::{Connection, ConnectionPhase, OUTPUT_BYTES_HIGH};
 use crate::features::sign_in;
-use crate::rooms::{ChannelKey, Drained, RingLine};
+use crate::hub::{ChannelKey, Drained, RingLine};
 use crate::session::{Answer, Effect};
 use crate::transport::output::Output;
 use crate::transport::replay::{LogReplay, ReplayPage};

@@ -37,7 +37,7 @@ use super::output::Output;
 use super::replay::LogReplay;
 use super::text_mode::TextMode;
 use super::{bridge, files};
-use crate::rooms::Subscriptions;
+use crate::hub::Subscriptions;
 use crate::session::{AnswerQueue, NodeSession, StatsEvery};
 use crate::shared::Shared;
 

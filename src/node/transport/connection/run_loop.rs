@@ -21,7 +21,7 @@ use super::{Connection, ConnectionPhase, Mode, OUTPUT_BYTES_HIGH};
 use crate::accounts::facts::SignedOut;
 use crate::dispatch;
 use crate::features::{rooms, team};
-use crate::rooms::{Drained, Subscriptions};
+use crate::hub::{Drained, Subscriptions};
 use crate::session::{Answer, AnswerQueue, Effect, LostRoom, NodeSession};
 use crate::shared::{SERVER, Shared};
 use crate::transport::client_socket::{ClientSocket, ReceiveOutcome};

@@ -210,7 +210,7 @@ async fn a_removed_person_is_out_on_every_node_and_can_be_let_in_again() {
     browser.user_join(json!({"token": token})).await;
     browser.join("lobby").await;
     wait_until("anna sees bob", async || {
-        let people = one.node.shared().people();
+        let people = one.node.shared().lock_people();
         people
             .presence
             .total(&chat_protocol::RoomName::parse("lobby").unwrap())
@@ -462,7 +462,7 @@ async fn somebody_who_is_muted_is_told_at_once_and_makes_no_rooms() {
     promote(&data, &mut olga, "olga", "owner").await;
     let mut bob = two.user_in("bob", "lobby").await;
     bob.join("empty").await;
-    let bob_is_known = async || one.node.shared().people().name(&uid(&bob)).is_some();
+    let bob_is_known = async || one.node.shared().lock_people().name(&uid(&bob)).is_some();
     wait_until("the first node knows bob", bob_is_known).await;
     let mute =
         |minutes: u32| json!({"type": "mute", "user": "bob", "minutes": minutes, "why": "spam"});

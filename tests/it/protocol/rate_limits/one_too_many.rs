@@ -34,7 +34,7 @@ async fn an_invitation_is_made_as_asked_or_refused() {
     invite(365, 10_000).await;
     let shared = node.node.shared();
     let now = node.node.shared().now();
-    let made: Vec<_> = shared.accounts.look(|accounts| {
+    let made: Vec<_> = shared.accounts.read(|accounts| {
         let tickets = accounts.tickets(now);
         tickets
             .map(|(_, ticket)| (ticket.uses_left, (ticket.expires.0 - now.0) / DAY_US + 1))

@@ -25,7 +25,7 @@ const ADDRESSES_MAX: usize = 64;
 pub(in crate::cluster::links) async fn look_up_regularly(shared: Arc<LinksState>, name: String) {
     loop {
         let found = timeout(shared.timing.handshake, look_up(&name)).await;
-        let is_alone = shared.table().addresses().is_empty();
+        let is_alone = shared.lock_table().addresses().is_empty();
         match found.unwrap_or_else(|late| Err(late.into())) {
             Ok(addresses) => shared.take_addresses(&name, addresses, is_alone),
             // The previous addresses stay, so that nodes find each other again while DNS is down.
@@ -55,7 +55,7 @@ impl LinksState {
         addresses: BTreeSet<String>,
         is_alone: bool,
     ) {
-        let mut book = self.address_book();
+        let mut book = self.lock_address_book();
         // New nodes must not begin a chat before they have tried each address, at which one may be running.
         self.undialed.send_modify(|waiting| {
             waiting.extend(

@@ -29,7 +29,7 @@ impl World {
         let rng = &mut self.rng;
         let decision = accounts
             .store
-            .look(|known| random_decision(known, is_current, now, rng));
+            .read(|known| random_decision(known, is_current, now, rng));
         if let Some((by, changes)) = decision {
             self.trace.record(self.now, || {
                 format!("on n{number}, {by:?} decides {changes:?}")

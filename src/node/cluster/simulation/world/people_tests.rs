@@ -53,7 +53,7 @@ impl World {
 
     fn is_removed(&self, node: usize, name: &str) -> bool {
         self.accounts(node)
-            .look(|accounts| accounts.is_removed(&uid(name)))
+            .read(|accounts| accounts.is_removed(&uid(name)))
     }
 
     /// Makes a decision on this node, and waits until the node confirms it.
@@ -70,7 +70,7 @@ impl World {
         let accounts = self.accounts(node);
         let uid = uid(name);
         assert!(accounts.is_current(), "n{node} lets nobody in");
-        let rank = accounts.look(|accounts| accounts.rank(&uid));
+        let rank = accounts.read(|accounts| accounts.rank(&uid));
         assert!(rank >= Rank::Administrator, "{name} may not do this");
         self.decide(node, Author::Rank { uid, rank }, vec![change]);
     }
@@ -83,7 +83,7 @@ impl World {
 
     fn may_see(&self, node: usize, name: &str, room: &RoomName) -> bool {
         self.accounts(node)
-            .look(|accounts| accounts.may_see(room, &uid(name)))
+            .read(|accounts| accounts.may_see(room, &uid(name)))
     }
 
     /// Lets a user write a message on this node, and does not wait for the answer.
@@ -216,7 +216,7 @@ fn two_owners_who_demote_each_others_administrators_come_to_the_same_end() {
     world.reconnect();
     for node in 0..4 {
         assert!(!world.is_removed(node, "bob") && !world.is_removed(node, "carol"));
-        world.accounts(node).look(|accounts| {
+        world.accounts(node).read(|accounts| {
             assert_eq!(accounts.rank(&uid("anna")), Rank::Member);
             assert_eq!(accounts.rank(&uid("adam")), Rank::Member);
             assert_eq!(

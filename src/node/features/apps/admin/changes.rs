@@ -19,7 +19,7 @@ fn find(attempt: &Attempt<'_>, name: &UserName) -> Result<Option<(Uid, AppAccoun
             .admin
             .shared
             .accounts
-            .look(|accounts| accounts.app_account(&uid).cloned())
+            .read(|accounts| accounts.app_account(&uid).cloned())
             .filter(AppAccount::has_token)
             .map(|app| (uid, app))
     }))
@@ -203,7 +203,7 @@ pub(crate) async fn change_rooms(
 pub(crate) async fn revoke(attempt: &Attempt<'_>, name: &UserName) -> Outcome {
     let Admin { shared, actor, .. } = attempt.admin;
     let is_outgoing = attempt.admin.require_administrator().is_ok()
-        && shared.accounts.look(|accounts| {
+        && shared.accounts.read(|accounts| {
             accounts
                 .forwards
                 .iter()
@@ -223,7 +223,7 @@ pub(crate) async fn revoke(attempt: &Attempt<'_>, name: &UserName) -> Outcome {
     let is_expected = find(attempt, name)?.is_some_and(|(uid, _)| {
         shared
             .accounts
-            .look(|accounts| accounts.heartbeats.contains_key(&uid))
+            .read(|accounts| accounts.heartbeats.contains_key(&uid))
     });
     managing::revoke(shared, actor, name).await?;
     let mut report = report(format!("The token of {name} is revoked."));

@@ -101,7 +101,7 @@ pub(crate) async fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, R
     let has_heartbeats = admin
         .shared
         .accounts
-        .look(|accounts| !accounts.heartbeats.is_empty());
+        .read(|accounts| !accounts.heartbeats.is_empty());
     table.columns.extend(has_heartbeats.then(|| Column {
         key: "heartbeat".to_owned(),
         title: "Heartbeat".to_owned(),
@@ -129,7 +129,7 @@ pub(crate) async fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, R
 
 fn entries(admin: &Admin<'_>) -> Vec<Entry> {
     let sees_all = admin.require_administrator().is_ok();
-    admin.shared.accounts.look(|accounts| {
+    admin.shared.accounts.read(|accounts| {
         let apps = accounts.users().filter_map(|(uid, account)| {
             let app = account.app.as_ref().filter(|app| {
                 app.has_token() && (sees_all || app.maker.as_ref() == admin.actor.uid())
@@ -172,7 +172,7 @@ fn row(admin: &Admin<'_>, entry: &Entry) -> Row {
             admin
                 .shared
                 .accounts
-                .look(|accounts| accounts.is_removed(uid))
+                .read(|accounts| accounts.is_removed(uid))
         }) =>
         {
             Cell::warning("works, creator has left")
@@ -201,7 +201,7 @@ fn app_problem(admin: &Admin<'_>, uid: &Uid, app: &AppAccount) -> Option<&'stati
     let archived = app.rooms.iter().filter(|room| is_archived(room)).count();
     shared
         .accounts
-        .look(|accounts| match accounts.why_stopped(uid, app) {
+        .read(|accounts| match accounts.why_stopped(uid, app) {
             _ if accounts.is_removed(uid) => Some("stopped: banned"),
             _ if app.rooms.is_empty() => Some("stopped: no rooms"),
             Some(AppStop::FormerSecret) => Some("stopped: secret was rotated"),
@@ -249,7 +249,7 @@ async fn last_message(admin: &Admin<'_>, entry: &Entry) -> Result<Cell, Refusal>
             let since = admin
                 .shared
                 .accounts
-                .look(|accounts| accounts.forwards_set_at.get(&to.id).copied())
+                .read(|accounts| accounts.forwards_set_at.get(&to.id).copied())
                 .unwrap_or_default();
             store
                 .read(move |reader| reader.last_message_for(&name, &to, since))
@@ -345,7 +345,7 @@ fn forms(admin: &Admin<'_>, uid: &Uid, app: &AppAccount, name: &str) -> Vec<Form
         && admin
             .shared
             .accounts
-            .look(|accounts| accounts.is_removed(uid))
+            .read(|accounts| accounts.is_removed(uid))
     {
         forms.push(Form::new(
             "Unban",

@@ -41,7 +41,7 @@ async fn follow_facts(shared: &Arc<Shared>, problems: &Problems) {
     let mut running: Vec<(Forward, DropGuard)> = Vec::new();
     loop {
         let revision = shared.accounts.revision();
-        let wanted = shared.accounts.look(|accounts| accounts.forwards.clone());
+        let wanted = shared.accounts.read(|accounts| accounts.forwards.clone());
         running.retain(|(webhook, _)| wanted.iter().any(|(_, wanted)| wanted == webhook));
         problems.retain(|id| wanted.iter().any(|(_, wanted)| wanted.id == *id));
         for (name, webhook) in wanted {

@@ -47,7 +47,7 @@ pub async fn create(
         return Err(Refusal::new(ErrorCode::NoSuchRoom, message));
     }
     let earlier = find(shared, &name);
-    if earlier.is_none() && shared.accounts.look(|accounts| accounts.forwards.len()) >= WEBHOOKS_MAX
+    if earlier.is_none() && shared.accounts.read(|accounts| accounts.forwards.len()) >= WEBHOOKS_MAX
     {
         let message =
             format!("a chat can have {WEBHOOKS_MAX} outgoing webhooks at most; revoke one first");
@@ -87,7 +87,7 @@ pub async fn end(shared: &Shared, name: UserName) -> Result<(), Refusal> {
 }
 
 pub fn list(shared: &Shared) -> Vec<ForwardInfo> {
-    let webhooks = shared.accounts.look(|accounts| accounts.forwards.clone());
+    let webhooks = shared.accounts.read(|accounts| accounts.forwards.clone());
     let info = |(name, webhook): (UserName, Forward)| ForwardInfo {
         name,
         to: Destination::parse(&webhook.url, &[])
@@ -102,7 +102,7 @@ pub fn list(shared: &Shared) -> Vec<ForwardInfo> {
 }
 
 fn find(shared: &Shared, name: &UserName) -> Option<Forward> {
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         let mut webhooks = accounts.forwards.iter();
         let found = webhooks.find(|(known, _)| known.key() == name.key());
         found.map(|(_, webhook)| webhook.clone())

@@ -15,8 +15,8 @@ use tokio::time::{sleep, timeout};
 
 use super::post::{PostError, post};
 use super::problems::WebhookStatus;
+use crate::hub::{ChannelKey, Subscriptions};
 use crate::job_order::Order;
-use crate::rooms::{ChannelKey, Subscriptions};
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 use crate::store::{Outcome, Reader, Replay, StoreError};
@@ -218,7 +218,7 @@ impl Worker {
 
     /// Returns the name that the room had when the webhook was set up, because the receiver may depend on it.
     fn room_name(&self) -> RoomName {
-        self.shared.accounts.look(|accounts| {
+        self.shared.accounts.read(|accounts| {
             let set_at = accounts.forwards_set_at.get(&self.webhook.id);
             let name = accounts
                 .room_names
@@ -257,7 +257,7 @@ impl Worker {
         let Some(text) = &message.text else {
             return false;
         };
-        let is_own_answer = self.shared.accounts.look(|accounts| {
+        let is_own_answer = self.shared.accounts.read(|accounts| {
             accounts.is_app(&message.uid) && accounts.holder(&self.name.key()) == Some(&message.uid)
         });
         let first_word = text.split_whitespace().next();
@@ -293,7 +293,7 @@ impl Worker {
             let accounts = &self.shared.accounts;
             let revision = accounts.revision();
             let is_this = |(_, webhook): &(UserName, Forward)| *webhook == self.webhook;
-            if !accounts.look(|accounts| accounts.forwards.iter().any(is_this)) {
+            if !accounts.read(|accounts| accounts.forwards.iter().any(is_this)) {
                 return std::future::pending().await;
             }
             let name = self.name.clone();

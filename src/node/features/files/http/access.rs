@@ -36,7 +36,7 @@ pub(super) fn bearer(request: &FileRequest) -> Result<Option<TokenUser>, Refusal
         return Err(not_secure());
     }
     let now = shared.now();
-    let sign_in = shared.accounts.look(|accounts| DeviceSignIn {
+    let sign_in = shared.accounts.read(|accounts| DeviceSignIn {
         at: accounts.next_sign_in(&uid, now),
         password_at: accounts.password_at(&uid),
     });
@@ -55,7 +55,7 @@ pub(super) fn check_token(
     tokens: &Tokens,
     token: &str,
 ) -> Result<TokenUser, Refusal> {
-    let last_seen = |uid: &Uid| shared.people().names.last_seen(uid);
+    let last_seen = |uid: &Uid| shared.lock_people().names.last_seen(uid);
     sign_in::check_token(shared, tokens, token, last_seen)
 }
 
@@ -67,7 +67,7 @@ pub(super) fn no_token() -> Refusal {
 /// Checks that the user may send to the room.
 pub(super) fn check_may_send(shared: &Shared, uid: &Uid, room: &RoomRef) -> Result<(), Refusal> {
     let key = shared.access().find_room(room, uid);
-    let is_app = shared.accounts.look(|accounts| accounts.is_app(uid));
+    let is_app = shared.accounts.read(|accounts| accounts.is_app(uid));
     let key = match key {
         _ if matches!(room, RoomRef::Direct(_) | RoomRef::DirectUid(_))
             && only_sends(shared, uid) =>
@@ -99,5 +99,5 @@ pub(super) fn may_read(shared: &Shared, uid: Option<&Uid>, room: &RoomKey) -> bo
 fn only_sends(shared: &Shared, uid: &Uid) -> bool {
     shared
         .accounts
-        .look(|accounts| accounts.app_account(uid).is_some_and(|app| !app.read))
+        .read(|accounts| accounts.app_account(uid).is_some_and(|app| !app.read))
 }

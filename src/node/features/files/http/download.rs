@@ -110,7 +110,7 @@ fn check_readers(
             .iter()
             .all(|member| shared.access().may_see(room, &member.uid)),
         (RoomKey::Room(_), None) => {
-            let externals: Vec<Uid> = shared.accounts.look(|accounts| {
+            let externals: Vec<Uid> = shared.accounts.read(|accounts| {
                 let all = accounts.externals().map(|(uid, _)| uid.clone());
                 all.filter(|uid| !accounts.is_removed(uid)).collect()
             });

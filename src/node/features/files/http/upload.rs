@@ -97,7 +97,7 @@ fn link_response(request: &FileRequest, link: FileLink, copies: u32) -> FileResp
 
 /// In an open chat, anybody can set a password, so a member counts like a guest.
 fn payer(request: &FileRequest, uid: &Uid) -> Payer {
-    let is_anybody = request.shared.accounts.look(|accounts| {
+    let is_anybody = request.shared.accounts.read(|accounts| {
         let is_chosen = accounts.is_app(uid) || accounts.rank(uid) > Rank::Member;
         accounts.is_guest(uid) || (accounts.access() == Access::Open && !is_chosen)
     });

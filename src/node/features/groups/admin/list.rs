@@ -104,7 +104,7 @@ fn rotate_form(admin: &Admin<'_>, group: &Group, old: Option<&Rotation>) -> Form
             !admin
                 .shared
                 .accounts
-                .look(|accounts| accounts.is_banned(uid))
+                .read(|accounts| accounts.is_banned(uid))
         });
         people
             .map(|uid| admin.shared.named_user(uid).name)

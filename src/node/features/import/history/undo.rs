@@ -176,7 +176,7 @@ fn people_to_remove(shared: &Shared, used: &LogUse, undone: &[Origin]) -> Vec<Ui
     let has_room = |uid: &Uid| {
         let stays =
             |(room, _): &(RoomName, _)| used.other_rooms.contains(&RoomKey::Room(room.clone()));
-        shared.accounts.look(|accounts| {
+        shared.accounts.read(|accounts| {
             let person = accounts.imported.get(uid);
             person.is_some_and(|person| person.rooms.iter().any(stays))
         })

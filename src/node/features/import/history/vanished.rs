@@ -87,7 +87,7 @@ impl VanishedMessages {
 /// The other rooms may have come from another workspace.
 fn channels_of_workspace(shared: &Shared, run: &ImportedLists) -> HashSet<RoomName> {
     let people = Vec::from_iter(run.people.iter().cloned());
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         accounts
             .imported
             .rooms_of(&people)
@@ -113,7 +113,7 @@ fn describe(
         ),
         RoomKey::Room(name) => match shared
             .accounts
-            .look(|accounts| Some(accounts.imported.room(name.as_str())?.state.name.clone()))
+            .read(|accounts| Some(accounts.imported.room(name.as_str())?.state.name.clone()))
         {
             Some(label) => format!("&{label}"),
             None => format!("#{}", shared.access().open_name(name)),

@@ -72,7 +72,7 @@ impl Lists {
     pub(super) fn read(shared: &Shared) -> Lists {
         let imported = shared
             .accounts
-            .look(|accounts| Arc::clone(&accounts.imported));
+            .read(|accounts| Arc::clone(&accounts.imported));
         Lists {
             now: shared.now(),
             allows_externals: people::check_external_possible(shared).is_ok(),
@@ -127,7 +127,7 @@ impl Holder {
     pub(super) fn of(shared: &Shared, uid: &Uid) -> Holder {
         Holder {
             uid: uid.clone(),
-            people: shared.accounts.look(|accounts| accounts.with_claimed(uid)),
+            people: shared.accounts.read(|accounts| accounts.with_claimed(uid)),
             has_arrived: true,
             gives_back: None,
         }
@@ -140,8 +140,8 @@ pub(super) async fn settle(
     holder: &Holder,
 ) -> Result<Outcome, Refusal> {
     let (changes, rows, becomes_external, outcome) = {
-        let people = shared.people();
-        shared.accounts.look(|accounts| {
+        let people = shared.lock_people();
+        shared.accounts.read(|accounts| {
             let mut plan = Plan {
                 people: &people,
                 accounts,

@@ -32,7 +32,7 @@ pub(crate) async fn claim(
     days: u32,
 ) -> Result<Option<TicketInfo>, Refusal> {
     let ImportedPerson { uid, name, .. } = find_imported(shared, person)?;
-    if let Some(owner) = shared.accounts.look(|accounts| owner(accounts, &uid)) {
+    if let Some(owner) = shared.accounts.read(|accounts| owner(accounts, &uid)) {
         let owner = shared.named_user(&owner).name;
         let message = format!(
             "{owner} has claimed {name} already; chat import claim {person} --undo takes that back"
@@ -69,7 +69,7 @@ pub(crate) async fn prepare_sign_on(shared: &Shared, person: &Uid) -> Result<(),
 pub(super) fn introduce_expected(shared: &Shared) {
     let expected = shared
         .accounts
-        .look(|accounts| Vec::from_iter(accounts.expected_people().cloned()));
+        .read(|accounts| Vec::from_iter(accounts.expected_people().cloned()));
     expected.iter().for_each(|uid| introduce(shared, uid));
 }
 
@@ -82,7 +82,7 @@ pub(crate) async fn hand_over(
 ) -> Result<(), Refusal> {
     let continued = shared
         .accounts
-        .look(|accounts| conversations_of(accounts, person));
+        .read(|accounts| conversations_of(accounts, person));
     for changes in continued.chunks(CONVERSATIONS_PER_FACT) {
         shared.decide(Author::Machine, "", changes.to_vec()).await?;
     }
@@ -110,7 +110,7 @@ pub(crate) async fn undo_claim(
     wanted: &UserRef,
 ) -> Result<answer::ClaimUndone, Refusal> {
     let ImportedPerson { uid, name, .. } = find_imported(shared, wanted)?;
-    let Some(owner) = shared.accounts.look(|accounts| owner(accounts, &uid)) else {
+    let Some(owner) = shared.accounts.read(|accounts| owner(accounts, &uid)) else {
         let endings = code_endings(shared, &uid);
         if endings.is_empty() {
             return Err(forbidden(format!(
@@ -126,13 +126,13 @@ pub(crate) async fn undo_claim(
     };
     let by_code = owner == uid;
     let owner_name = shared.named_user(&owner).name;
-    if by_code && shared.accounts.look(|accounts| accounts.rank(&uid)) == Rank::Owner {
+    if by_code && shared.accounts.read(|accounts| accounts.rank(&uid)) == Rank::Owner {
         let message = format!(
             "{owner_name} is an owner: change their role first, with chat user role {owner_name} member"
         );
         return Err(forbidden(message));
     }
-    let other = shared.accounts.look(|accounts| {
+    let other = shared.accounts.read(|accounts| {
         Some(
             accounts
                 .imported
@@ -153,7 +153,7 @@ pub(crate) async fn undo_claim(
     if by_code {
         let mut changes = shared
             .accounts
-            .look(|accounts| account_endings(accounts, &uid, shared.now()));
+            .read(|accounts| account_endings(accounts, &uid, shared.now()));
         changes.push(undone);
         shared.decide(Author::Machine, "", changes).await?;
     } else {
@@ -176,7 +176,7 @@ async fn take_back(
     let mut holder = Holder::of(shared, owner);
     let before = shared
         .accounts
-        .look(|accounts| lists.places(accounts, &holder));
+        .read(|accounts| lists.places(accounts, &holder));
     holder.people.retain(|other| other != person);
     holder.gives_back = Some(person.clone());
     // The rooms come first, so that the operator can repeat an undo that was interrupted.
@@ -216,7 +216,7 @@ async fn arrive(shared: &Shared, lists: &Lists, uid: &Uid) -> Result<(), Refusal
 /// Settles the people whose conversations or moderator a claim has changed.
 async fn land_partners(shared: &Shared, lists: &Lists, holder: &Holder) -> Result<(), Refusal> {
     let with_code = people_with_code(shared);
-    let partners: BTreeSet<Uid> = shared.accounts.look(|accounts| {
+    let partners: BTreeSet<Uid> = shared.accounts.read(|accounts| {
         let mut partners = BTreeSet::new();
         for place in lists.places(accounts, holder) {
             if place.access == ImportedAccess::Conversation {
@@ -271,7 +271,7 @@ async fn close_if_empty(
 
 /// Lets the name lead to a person who is expected, so that colleagues see their conversations under it.
 fn introduce(shared: &Shared, uid: &Uid) {
-    let record = shared.people().names.introduction(uid, shared.now());
+    let record = shared.lock_people().names.introduction(uid, shared.now());
     record
         .into_iter()
         .for_each(|record| shared.learn_of(record));
@@ -303,7 +303,7 @@ fn conversations_of(accounts: &Accounts, person: &Uid) -> Vec<Change> {
 
 fn code_endings(shared: &Shared, person: &Uid) -> Vec<Change> {
     let now = shared.now();
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         let codes = accounts
             .tickets(now)
             .filter(|(_, ticket)| ticket.user() == Some(person));

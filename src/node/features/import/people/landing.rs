@@ -96,7 +96,7 @@ pub(super) async fn land(
 
 /// Returns the largest open channel of an unclaimed person. Their first screen shows it, because the lobby is empty.
 pub(crate) fn first_channel(shared: &Shared, uid: &Uid) -> Option<RoomRef> {
-    let room = shared.accounts.look(|accounts| {
+    let room = shared.accounts.read(|accounts| {
         let all = accounts.imported.rooms().filter(|_| accounts.is_guest(uid));
         let own = all.filter(|listed| {
             let room = &listed.state.room;
@@ -123,7 +123,7 @@ async fn read_entries(
 ) -> Result<(Vec<Entry>, usize), StoreError> {
     let places = shared
         .accounts
-        .look(|accounts| lists.places(accounts, holder));
+        .read(|accounts| lists.places(accounts, holder));
     let listed: HashSet<&RoomName> = places.iter().map(|place| &place.room).collect();
     let uid = holder.uid.clone();
     let visited = shared

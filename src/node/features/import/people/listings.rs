@@ -35,7 +35,7 @@ pub(super) struct Batch<'a> {
 
 /// Returns for each open channel the room in which it was imported before, and the room to which its name leads.
 pub(crate) fn find_rooms(shared: &Shared, channels: &[(String, RoomName)]) -> Vec<FoundRoom> {
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         let found = |(id, name): &(String, RoomName)| {
             let earlier = accounts
                 .imported
@@ -61,7 +61,7 @@ pub(crate) fn find_rooms(shared: &Shared, channels: &[(String, RoomName)]) -> Ve
 pub(crate) fn closable_rooms(shared: &Shared, channels: &[(Uid, Ts)]) -> Vec<Option<RoomName>> {
     let imported = shared
         .accounts
-        .look(|accounts| Arc::clone(&accounts.imported));
+        .read(|accounts| Arc::clone(&accounts.imported));
     let decided = shared.accounts.decided_here();
     let closable = |(id, as_of): &(Uid, Ts)| {
         let state = &imported.room(id.as_str())?.state;
@@ -290,7 +290,7 @@ impl Batch<'_> {
         let is_unused = private
             && shared
                 .accounts
-                .look(|accounts| accounts.rooms.get(room).is_none());
+                .read(|accounts| accounts.rooms.get(room).is_none());
         if from == *name
             || is_unused
             || !is_sole(&self.lists.imported, state)
@@ -299,7 +299,7 @@ impl Batch<'_> {
             state.name = name.clone();
             return Ok(());
         }
-        let names = shared.accounts.look(|accounts| {
+        let names = shared.accounts.read(|accounts| {
             Vec::from_iter(accounts.room_names.all_names(room).into_iter().cloned())
         });
         let is_free = private
@@ -364,7 +364,7 @@ impl Batch<'_> {
             "&"
         };
         for uid in left {
-            let holder = self.shared.people().names.holder(uid).clone();
+            let holder = self.shared.lock_people().names.holder(uid).clone();
             if state.access == ImportedAccess::Conversation
                 || !has_arrived(self.shared, &self.lists, &self.with_code, &holder)
             {
@@ -409,7 +409,7 @@ impl Batch<'_> {
             let staying = HashSet::<Uid>::from_iter(
                 members
                     .iter()
-                    .map(|member| self.shared.people().names.holder(member).clone()),
+                    .map(|member| self.shared.lock_people().names.holder(member).clone()),
             );
             for uid in rooms::open_room_members(&self.shared, &room).await? {
                 if !staying.contains(&uid) {

@@ -15,8 +15,8 @@ use crate::shared::Shared;
 pub(crate) fn imported_people(shared: &Shared) -> Vec<ImportedPersonInfo> {
     let import_times = import_times(shared);
     let with_code = people_with_code(shared);
-    let people = shared.people();
-    let mut found: Vec<ImportedPersonInfo> = shared.accounts.look(|accounts| {
+    let people = shared.lock_people();
+    let mut found: Vec<ImportedPersonInfo> = shared.accounts.read(|accounts| {
         let joined = Joined::new(accounts);
         let info = |person: &ImportedPerson| {
             let uid = &person.uid;
@@ -47,7 +47,7 @@ pub(crate) fn imported_people(shared: &Shared) -> Vec<ImportedPersonInfo> {
 /// Returns the only active, unclaimed person with this address. After a mistaken claim, only the operator hands a person
 /// over.
 pub(crate) fn person_with_address(shared: &Shared, address: &str) -> Option<ImportedPerson> {
-    let (person, is_guest) = shared.accounts.look(|accounts| {
+    let (person, is_guest) = shared.accounts.read(|accounts| {
         let imported = &accounts.imported;
         let mut all = imported.iter().filter_map(|person| {
             let profile = imported.profile(&person.uid).filter(|profile| !profile.inactive)?;
@@ -66,7 +66,7 @@ pub(crate) fn person_with_address(shared: &Shared, address: &str) -> Option<Impo
 /// Returns the users who have a valid code for a new password, which for an imported person is a claim.
 pub(crate) fn people_with_code(shared: &Shared) -> HashSet<Uid> {
     let now = shared.now();
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         let valid = accounts.tickets(now);
         let people = valid.filter_map(|(_, ticket)| match &ticket.purpose {
             TicketPurpose::Password { uid } => Some(uid.clone()),

@@ -53,7 +53,7 @@ impl ImportedLists {
         let mut changes = Vec::new();
         let imported = shared
             .accounts
-            .look(|accounts| Arc::clone(&accounts.imported));
+            .read(|accounts| Arc::clone(&accounts.imported));
         for mut person in people {
             self.people.insert(person.uid.clone());
             if let Some((room, _)) = person
@@ -66,7 +66,7 @@ impl ImportedLists {
             let is_known = if imported.has_had(&person.uid) {
                 imported.get(&person.uid).is_some()
             } else {
-                shared.people().name(&person.uid).is_some()
+                shared.lock_people().name(&person.uid).is_some()
             };
             match imported.get(&person.uid) {
                 // This is a user of this chat, whose own export is being imported.
@@ -98,7 +98,7 @@ impl ImportedLists {
     ) -> Result<(), Refusal> {
         let mut unused_links = Vec::new();
         let now = shared.now();
-        shared.accounts.look(|accounts| {
+        shared.accounts.read(|accounts| {
             profiles.retain_mut(|new| {
                 let known = accounts.imported.profile(&new.uid);
                 if let Some(known) = known.filter(|_| !self.is_outdated) {
@@ -166,7 +166,7 @@ impl ImportedLists {
         let lists = self.lists(shared, dry_run);
         let former = shared
             .accounts
-            .look(|accounts| Arc::clone(accounts.former_users()));
+            .read(|accounts| Arc::clone(accounts.former_users()));
         let mut waiting = self.waiting.take().unwrap_or_else(|| {
             let people = lists.imported.iter();
             people
@@ -178,7 +178,7 @@ impl ImportedLists {
             let mut holder = Holder::of(shared, &uid);
             holder.has_arrived = has_arrived(shared, &lists, &with_code, &uid);
             let has_roles = || {
-                shared.accounts.look(|accounts| {
+                shared.accounts.read(|accounts| {
                     accounts.rooms.rooms_of(&uid).next().is_some() || accounts.is_external(&uid)
                 })
             };
@@ -228,7 +228,7 @@ impl ImportedLists {
         if dry_run {
             let former = shared
                 .accounts
-                .look(|accounts| Arc::clone(accounts.former_users()));
+                .read(|accounts| Arc::clone(accounts.former_users()));
             lists.imported = Arc::new(lists.imported.with(&self.unstored, &former));
             lists.dry_run = true;
         }
@@ -285,5 +285,5 @@ pub(super) fn has_arrived(
 ) -> bool {
     lists.imported.get(holder).is_none()
         || with_code.contains(holder)
-        || !shared.accounts.look(|accounts| accounts.is_guest(holder))
+        || !shared.accounts.read(|accounts| accounts.is_guest(holder))
 }

@@ -111,7 +111,7 @@ impl Batch<'_> {
 fn obstacle(shared: &Shared, from: &RoomName, to: &RoomName) -> Option<&'static str> {
     let days = |room| {
         let accounts = &shared.accounts;
-        accounts.look(|accounts| accounts.retention.of(Some(room)).map(|limit| limit.days))
+        accounts.read(|accounts| accounts.retention.of(Some(room)).map(|limit| limit.days))
     };
     if shared.access().is_private(from) || shared.access().is_private(to) {
         Some("its other room has other readers")

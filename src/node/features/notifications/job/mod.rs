@@ -91,7 +91,7 @@ async fn notify(shared: &Arc<Shared>, follower: &mut Follower) {
         }
         let is_present = |uid: &Uid| {
             shared
-                .people()
+                .lock_people()
                 .presence
                 .face(uid)
                 .is_some_and(|face| !face.away)
@@ -125,7 +125,7 @@ async fn notify(shared: &Arc<Shared>, follower: &mut Follower) {
 async fn announce_quiet_hours(shared: Arc<Shared>) {
     let mut quiet_before = BTreeSet::new();
     loop {
-        let all: Vec<_> = shared.accounts.look(|accounts| {
+        let all: Vec<_> = shared.accounts.read(|accounts| {
             let all = accounts.all_settings();
             all.filter_map(|(uid, settings)| Some((uid.clone(), settings.quiet_hours()?)))
                 .collect()

@@ -53,7 +53,7 @@ impl Noting {
         let revision = self.shared.accounts.facts_revision();
         if self.revision.replace(revision) != Some(revision) {
             let now = self.shared.now();
-            let recipients = accounts.look(|accounts| Recipient::all(accounts, now));
+            let recipients = accounts.read(|accounts| Recipient::all(accounts, now));
             self.audience = Arc::new(Audience::new(recipients));
         }
         Arc::clone(&self.audience)
@@ -197,7 +197,7 @@ impl Noting {
         let shared = &self.shared;
         let is_guest = shared
             .accounts
-            .look(|accounts| accounts.is_guest(&event.uid));
+            .read(|accounts| accounts.is_guest(&event.uid));
         if is_guest && shared.is_public(&event.room) {
             return false;
         }
@@ -217,7 +217,7 @@ impl Noting {
     fn followers(&self, room: &RoomKey) -> Vec<Uid> {
         match room {
             RoomKey::Direct(one, other) => {
-                let mut users = self.shared.people().successors_in(room);
+                let mut users = self.shared.lock_people().successors_in(room);
                 users.extend([one.clone(), other.clone()]);
                 users
             }
@@ -306,7 +306,7 @@ impl Noting {
                 .may_see(stored, uid)
                 .then(|| stored.clone()),
             RoomKey::Direct(..) => {
-                let people = self.shared.people();
+                let people = self.shared.lock_people();
                 let partner = people.shown_partner(stored, uid)?;
                 Some(RoomKey::direct(uid, partner))
             }

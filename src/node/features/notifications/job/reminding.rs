@@ -64,7 +64,7 @@ async fn remind(shared: &Shared, (name, room): (MarkName, RoomKey)) -> Result<()
     {
         return Ok(());
     }
-    if !shared.accounts.look(|accounts| accounts.is_banned(&uid)) {
+    if !shared.accounts.read(|accounts| accounts.is_banned(&uid)) {
         // Push services may read these messages, so a private room is not named. No text is copied, as it may be deleted.
         let text = match id {
             Some(Some(id)) if shared.is_public(&room) && shared.access().may_see(&room, &uid) => {

@@ -122,7 +122,7 @@ async fn send(
     let find_target = || {
         shared
             .accounts
-            .look(|accounts| accounts.target(&uid, id.as_str()))
+            .read(|accounts| accounts.target(&uid, id.as_str()))
     };
     let has_icon = find_target().is_some_and(|target| target.address.kind() == TargetKind::Web);
     let host = find_target().map(|target| shared.notifications().host_of(&target));
@@ -221,7 +221,7 @@ fn check(
                 .get(&note.id)
                 .is_some_and(|urgent| urgent.people.contains(&uid))
         };
-        if shared.accounts.look(is_paged)
+        if shared.accounts.read(is_paged)
             || (note.edited_message.is_none()
                 && reader.or_empty(is_read_apart(reader, &uid, &note.room, &message))?)
         {

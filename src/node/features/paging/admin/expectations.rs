@@ -36,7 +36,7 @@ pub(crate) async fn expect(
     );
     let before = shared
         .accounts
-        .look(|accounts| accounts.heartbeats.get(&uid).cloned());
+        .read(|accounts| accounts.heartbeats.get(&uid).cloned());
     let mut names = Vec::from_iter(
         urgent
             .split([',', ' ', '@'])
@@ -104,7 +104,7 @@ async fn stop(attempt: &Attempt<'_>, name: &UserName) -> Outcome {
         .ok_or_else(|| invalid(format!("there is no app or incoming webhook {name}")))?;
     if shared
         .accounts
-        .look(|accounts| accounts.heartbeats.contains_key(&app))
+        .read(|accounts| accounts.heartbeats.contains_key(&app))
     {
         store(
             attempt,

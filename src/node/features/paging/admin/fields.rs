@@ -108,7 +108,7 @@ impl Admin<'_> {
 
     /// Returns the end date of an external member. From then on, their shifts go to the next person.
     pub(crate) fn access_ends(&self, uid: &Uid) -> Option<Ts> {
-        (self.shared.accounts).look(|accounts| accounts.external(uid)?.until)
+        (self.shared.accounts).read(|accounts| accounts.external(uid)?.until)
     }
 
     pub(crate) fn takes_part(&self, schedule: &Schedule) -> bool {

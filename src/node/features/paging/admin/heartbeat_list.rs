@@ -23,7 +23,7 @@ pub(crate) async fn describe(admin: &Admin<'_>, app: &Uid) -> Result<Option<Cell
     let heard = (last.0 > 0).then(|| format!("last heard {} ago", duration(seconds_since(last.0))));
     let Some(expected) = shared
         .accounts
-        .look(|accounts| accounts.heartbeats.get(app).cloned())
+        .read(|accounts| accounts.heartbeats.get(app).cloned())
     else {
         return Ok(heard.map(|text| Cell::text(text + ", not expected")));
     };
@@ -45,7 +45,7 @@ pub(crate) fn form(admin: &Admin<'_>, app: &Uid, name: String) -> Form {
     let expected = admin
         .shared
         .accounts
-        .look(|accounts| accounts.heartbeats.get(app).cloned());
+        .read(|accounts| accounts.heartbeats.get(app).cloned());
     let (every, urgent) = expected
         .map(|expectation| {
             (

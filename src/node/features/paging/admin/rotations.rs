@@ -83,7 +83,7 @@ pub(crate) async fn rotate(
     let group = Rotating {
         roster: shared
             .accounts
-            .look(|accounts| Roster::edited(accounts, &name, now, &edit)),
+            .read(|accounts| Roster::edited(accounts, &name, now, &edit)),
         name,
         rotation,
     };
@@ -170,7 +170,7 @@ fn find_member(attempt: &Attempt<'_>, typed: &str) -> Result<Uid, Refusal> {
         .and_then(|user| find_person(admin.shared, &user))
         .map(|(uid, _)| uid);
     let by_full_name = || {
-        let mut found = admin.shared.accounts.look(|accounts| {
+        let mut found = admin.shared.accounts.read(|accounts| {
             let similar = accounts.users_with_prefix(typed);
             let equal =
                 similar.filter(|uid| fold_name(&accounts.full_name(uid)) == fold_name(typed));
@@ -283,7 +283,7 @@ fn local_start(typed: &str, zone: &TimeZone, now: Ts) -> Result<DateTime, Refusa
 pub(crate) async fn stop(attempt: &Attempt<'_>, name: &str) -> Outcome {
     let group = find_group(attempt.admin, name)?;
     let accounts = &attempt.admin.shared.accounts;
-    if !accounts.look(|accounts| accounts.groups.rotates(&group.name)) {
+    if !accounts.read(|accounts| accounts.groups.rotates(&group.name)) {
         return Ok(unchanged(format!("@{} has no rotation", group.name)));
     }
     attempt.confirm(

@@ -79,7 +79,7 @@ impl GroupOfApp<'_> {
         let _alone = self.paging().state.alerts.lock_group(self.group).await;
         let mut changes = self.decide(None, false).await?;
         // Revoking an app stops its storm. No recovery could end a further page.
-        if self.shared.accounts.look(|accounts| {
+        if self.shared.accounts.read(|accounts| {
             accounts
                 .app_account(self.app)
                 .is_none_or(AppAccount::is_revoked)

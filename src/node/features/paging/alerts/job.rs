@@ -62,7 +62,7 @@ async fn note_groups(shared: &Shared, is_start: bool) -> Result<(), StoreError> 
         .read(move |reader| reader.firing_groups(since))
         .await?;
     if is_start {
-        shared.accounts.look(|accounts| {
+        shared.accounts.read(|accounts| {
             groups.extend(accounts.urgent.unresolved_alert_groups());
         });
     }
@@ -102,7 +102,7 @@ enum Found {
 
 /// The registers have only a hash of the app, so its pages or its messages have to tell.
 fn find_app(shared: &Shared, reader: &Reader, group: &AlertGroup) -> Result<Found, StoreError> {
-    let author = shared.accounts.look(|accounts| {
+    let author = shared.accounts.read(|accounts| {
         let mut pages = accounts.urgent.about_alerts(group);
         pages
             .find(|page| !page.is_resolved())
@@ -117,7 +117,7 @@ fn find_app(shared: &Shared, reader: &Reader, group: &AlertGroup) -> Result<Foun
         else {
             continue;
         };
-        let apps = shared.accounts.look(|accounts| {
+        let apps = shared.accounts.read(|accounts| {
             let apps = accounts
                 .users()
                 .filter(|(_, account)| account.app.is_some());

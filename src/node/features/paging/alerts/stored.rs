@@ -37,7 +37,7 @@ impl Stored<'_> {
             .paging
             .shared
             .accounts
-            .look(|accounts| Vec::from_iter(accounts.urgent.about_alerts(self.group).cloned()));
+            .read(|accounts| Vec::from_iter(accounts.urgent.about_alerts(self.group).cloned()));
         let last_resolved = pages
             .iter()
             .filter_map(|page| page.resolved_at)
@@ -158,7 +158,7 @@ impl Source for Stored<'_> {
     }
 
     fn unresolved_pages(&self) -> Vec<Nonce> {
-        self.paging.shared.accounts.look(|accounts| {
+        self.paging.shared.accounts.read(|accounts| {
             let unresolved = accounts
                 .urgent
                 .about_alerts(self.group)

@@ -23,7 +23,7 @@ impl Paging<'_> {
         let own = self
             .shared
             .accounts
-            .look(|accounts| accounts.settings(uid).zone);
+            .read(|accounts| accounts.settings(uid).zone);
         own.as_deref()
             .and_then(find_zone)
             .or_else(|| {
@@ -39,7 +39,7 @@ impl Paging<'_> {
 
     /// Returns the members that the group should get, if its roster names others than it has.
     pub(in crate::features::paging) fn due_handover(&self, roster: &Roster) -> Option<Vec<Uid>> {
-        let (members, set_at) = self.shared.accounts.look(|accounts| {
+        let (members, set_at) = self.shared.accounts.read(|accounts| {
             (
                 accounts.groups.members_at(roster.group(), NEVER).to_vec(),
                 accounts.groups.handed_over_at(roster.group()),

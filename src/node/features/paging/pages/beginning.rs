@@ -60,7 +60,7 @@ impl Paging<'_> {
         let is_app = self
             .shared
             .accounts
-            .look(|accounts| accounts.is_app(author));
+            .read(|accounts| accounts.is_app(author));
         if page.alerts.is_some() {
             self.check_limits_for_alerts(author).await?;
         } else {
@@ -117,7 +117,7 @@ impl Paging<'_> {
     async fn check_limits(&self, uid: &Uid, is_app: bool) -> Result<(), Refusal> {
         let shared = self.shared;
         let hour_ago = Ts(shared.now().0 - HOUR_US);
-        let (in_hour, unresolved) = shared.accounts.look(|accounts| {
+        let (in_hour, unresolved) = shared.accounts.read(|accounts| {
             let own = || accounts.urgent.of_author(uid);
             let in_hour = own().filter(|page| {
                 page.since > hour_ago && shared.clock.beginning_of(&page.id, page.since) > hour_ago

@@ -14,7 +14,7 @@ impl Paging<'_> {
         uid: &Uid,
         room: &RoomKey,
     ) -> Result<(), Refusal> {
-        if self.shared.accounts.look(|accounts| accounts.is_guest(uid)) {
+        if self.shared.accounts.read(|accounts| accounts.is_guest(uid)) {
             let message = "a guest cannot page anybody: set a password, or use an app's token";
             return Err(Refusal::new(ErrorCode::Forbidden, message));
         }
@@ -90,7 +90,7 @@ impl Paging<'_> {
             !self
                 .shared
                 .accounts
-                .look(|accounts| accounts.groups.was_paged(name))
+                .read(|accounts| accounts.groups.was_paged(name))
         });
         let changes = Vec::from_iter(new.map(|name| Change::GroupPaged { name: name.clone() }));
         if !changes.is_empty() {

@@ -26,7 +26,7 @@ impl Paging<'_> {
         author: &Uid,
         room: &RoomKey,
     ) -> bool {
-        let is_online = self.shared.people().presence.is_here(uid);
+        let is_online = self.shared.lock_people().presence.is_here(uid);
         (is_online || self.has_device(uid))
             && self.alert_by_settings(uid, author, room) == UrgentAlert::Notify
     }
@@ -116,10 +116,10 @@ impl Paging<'_> {
         let groups = self
             .shared
             .accounts
-            .look(|accounts| accounts.groups.for_paging());
+            .read(|accounts| accounts.groups.for_paging());
         groups.into_iter().find(|group| {
             self.roster(group).schedule().takes_part(uid, now)
-                || self.shared.accounts.look(|accounts| {
+                || self.shared.accounts.read(|accounts| {
                     accounts.groups.was_paged(group)
                         && accounts.groups.members_at(group, NEVER).contains(uid)
                 })

@@ -26,7 +26,7 @@ impl Paging<'_> {
         let now = self.shared.now();
         let waits = self.shared.notifications().waits();
         let earliest = self.shared.clock.earliest_date(DAY_US);
-        let mut earlier = self.shared.accounts.look(|accounts| {
+        let mut earlier = self.shared.accounts.read(|accounts| {
             let own = accounts.urgent.of_author(app);
             Vec::from_iter(own.filter(|page| page.since > earliest).cloned())
         });

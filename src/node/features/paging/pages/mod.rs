@@ -64,7 +64,7 @@ impl Paging<'_> {
         let mut all = self
             .shared
             .accounts
-            .look(|accounts| accounts.urgent.current_after(earliest));
+            .read(|accounts| accounts.urgent.current_after(earliest));
         all.retain(|page| page.is_resolved() || !self.has_lapsed(page));
         all
     }
@@ -196,7 +196,7 @@ impl Paging<'_> {
     ) -> bool {
         page.id.uid() == *uid
             || responders.may_acknowledge.contains(uid)
-            || self.shared.accounts.look(|accounts| accounts.rank(uid)) >= Rank::Administrator
+            || self.shared.accounts.read(|accounts| accounts.rank(uid)) >= Rank::Administrator
     }
 
     /// Decides how the message alerts the user, in all clients and on all devices.
@@ -225,7 +225,7 @@ impl Paging<'_> {
     /// a page that reaches the user through a group.
     fn is_blocked_by(&self, uid: &Uid, page: &UrgentState) -> bool {
         let author = page.urgent.id.uid();
-        self.shared.accounts.look(|accounts| {
+        self.shared.accounts.read(|accounts| {
             let is_personal = !page.responders.on_call.contains(uid) && !accounts.is_app(&author);
             let ignored = accounts.settings(uid).ignore.unwrap_or_default();
             is_personal && ignored.iter().any(|ignored| ignored.uid == author)
@@ -233,7 +233,7 @@ impl Paging<'_> {
     }
 
     fn alert_by_settings(&self, uid: &Uid, author: &Uid, room: &RoomKey) -> UrgentAlert {
-        let settings = self.shared.accounts.look(|accounts| accounts.settings(uid));
+        let settings = self.shared.accounts.read(|accounts| accounts.settings(uid));
         if uid == author || !mentions::can_be_notified(self.shared, uid, room) {
             UrgentAlert::None
         } else if settings.forbids_urgent_when_quiet

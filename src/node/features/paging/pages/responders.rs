@@ -47,7 +47,7 @@ impl Paging<'_> {
             if self
                 .shared
                 .accounts
-                .look(|accounts| accounts.groups.members_at(&name, NEVER).is_empty())
+                .read(|accounts| accounts.groups.members_at(&name, NEVER).is_empty())
             {
                 found
                     .people
@@ -101,7 +101,7 @@ impl Paging<'_> {
                 let day_ago = Ts(now.0 - DAY_US);
                 added.extend(roster.paged(day_ago, day_ago, now, reach));
             }
-            self.shared.accounts.look(|accounts| {
+            self.shared.accounts.read(|accounts| {
                 let present = accounts.groups.members_at(group, NEVER);
                 for (uid, from) in accounts.groups.set_after(group, since) {
                     // A wrong clock may have dated changes in the future. Of those, only the present members count.
@@ -119,7 +119,7 @@ impl Paging<'_> {
                 may_acknowledge.extend(
                     self.shared
                         .accounts
-                        .look(|accounts| accounts.groups.members_since(name, since)),
+                        .read(|accounts| accounts.groups.members_since(name, since)),
                 );
             }
         }

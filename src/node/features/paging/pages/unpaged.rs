@@ -67,7 +67,7 @@ impl Paging<'_> {
         if self
             .shared
             .accounts
-            .look(|accounts| accounts.is_app(&id.uid()))
+            .read(|accounts| accounts.is_app(&id.uid()))
         {
             let message = Waiting {
                 id: id.clone(),
@@ -92,7 +92,7 @@ impl Paging<'_> {
         // Another node may have found room for a page.
         self.shared
             .accounts
-            .look(|accounts| all.retain(|(message, _)| accounts.urgent.get(&message.id).is_none()));
+            .read(|accounts| all.retain(|(message, _)| accounts.urgent.get(&message.id).is_none()));
         let mut apps = BTreeMap::<Uid, (usize, Waiting, RoomKey)>::new();
         for (message, room) in all {
             let alerts = message.alerts;

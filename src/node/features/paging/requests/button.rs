@@ -57,7 +57,7 @@ fn check_token(shared: &Shared, text: &str) -> Result<AckToken, Refusal> {
         return Err(refusal("this notification is more than a day old"));
     }
     // A device comes back when its owner's ban is lifted, but its earlier tokens do not.
-    let is_live = shared.accounts.look(|accounts| {
+    let is_live = shared.accounts.read(|accounts| {
         let last_ban = accounts
             .get(&token.uid)
             .and_then(|account| account.removals.iter().map(|removal| removal.at).max());

@@ -63,7 +63,7 @@ pub(crate) async fn change(
             _ => {}
         }
     } else if let Some(urgent) =
-        before.filter(|_| on && shared.accounts.look(|accounts| accounts.is_app(uid)))
+        before.filter(|_| on && shared.accounts.read(|accounts| accounts.is_app(uid)))
         && let Err(error) = forgotten_alerts::remind(shared, urgent).await
     {
         tracing::warn!(%error, "cannot remind of an alert that is still firing");
@@ -86,7 +86,7 @@ async fn check_may_change(
         Some(page) => shared
             .paging()
             .may_resolve(&page, &shared.paging().responders(&page), uid),
-        None => shared.accounts.look(|accounts| accounts.rank(uid)) >= Rank::Administrator,
+        None => shared.accounts.read(|accounts| accounts.rank(uid)) >= Rank::Administrator,
     };
     if !may_resolve {
         return Err(forbidden("only its author, an administrator, or somebody who may acknowledge it can resolve a page").into());

@@ -50,7 +50,7 @@ pub(crate) async fn report_alerts(
     };
     let report = Arc::new(report?);
     let group = &AlertGroup::new(app, room, &report.group);
-    let bots = shared.accounts.look(|accounts| accounts.bots_seen_by(app));
+    let bots = shared.accounts.read(|accounts| accounts.bots_seen_by(app));
     let waiting = GroupOfApp { shared, app, group }
         .take_report(Arc::clone(&report), bots, context.user.session)
         .await?;
@@ -132,7 +132,7 @@ pub(super) fn check_is_app(context: &RequestContext) -> Result<(), Refusal> {
     if context
         .shared
         .accounts
-        .look(|accounts| accounts.is_app(&context.user.uid))
+        .read(|accounts| accounts.is_app(&context.user.uid))
     {
         Ok(())
     } else {

@@ -111,7 +111,7 @@ impl Rounds {
     /// It tries only once. Mail gets nothing, and neither does a device for urgent messages, which may be a phone call.
     async fn tell_resolved(self, target: TargetId, ids: Vec<MessageId>) -> Option<()> {
         let shared = &self.shared;
-        let pages = shared.accounts.look(|accounts| {
+        let pages = shared.accounts.read(|accounts| {
             ids.iter()
                 .filter_map(|id| accounts.urgent.get(id).cloned())
                 .collect()

@@ -105,10 +105,10 @@ async fn tell_owners(shared: &Shared, urgent_state: &UrgentState, end: Ts) -> Re
         id, room, cause, ..
     } = &urgent_state.urgent;
     let author = urgent_state.urgent.id.uid();
-    if cause.groups.is_empty() && !shared.accounts.look(|accounts| accounts.is_app(&author)) {
+    if cause.groups.is_empty() && !shared.accounts.read(|accounts| accounts.is_app(&author)) {
         return Ok(());
     }
-    let owners = shared.accounts.look(|accounts| {
+    let owners = shared.accounts.read(|accounts| {
         let owners = accounts.users().filter(|(uid, account)| {
             account.rank == Rank::Owner && !account.removed && **uid != author
         });

@@ -52,13 +52,13 @@ pub(crate) async fn ban(attempt: &Attempt<'_>, target: Target, reason: &str) -> 
     let reason = parse_reason(reason)?;
     if shared
         .accounts
-        .look(|accounts| is_banned(accounts, &target.uid))
+        .read(|accounts| is_banned(accounts, &target.uid))
     {
         return Ok(unchanged(format!("{name} is banned already")));
     }
     let effect = if shared
         .accounts
-        .look(|accounts| accounts.is_app(&target.uid))
+        .read(|accounts| accounts.is_app(&target.uid))
     {
         format!(
             "{name} is an app. All that it sends will be rejected and lost, also its alerts and pages."
@@ -94,7 +94,7 @@ fn after_removal(
 ) -> ChangeReport {
     let mut webhooks = Vec::new();
     let mut tokens = Vec::new();
-    attempt.admin.shared.accounts.look(|accounts| {
+    attempt.admin.shared.accounts.read(|accounts| {
         for (uid, app) in accounts
             .apps_made_by(&target.uid)
             .filter(|(uid, app)| accounts.has_working_token(uid, app))
@@ -124,7 +124,7 @@ fn after_removal(
 }
 
 pub(super) fn last_owner_line(attempt: &Attempt<'_>, target: &Target) -> &'static str {
-    if target.rank == Rank::Owner && !attempt.admin.shared.accounts.look(Accounts::has_owner) {
+    if target.rank == Rank::Owner && !attempt.admin.shared.accounts.read(Accounts::has_owner) {
         "\nThe chat has no owner now, so nobody gets its alarms. Appoint one with `chat user role NAME owner`."
     } else {
         ""
@@ -156,7 +156,7 @@ pub(crate) async fn unban(attempt: &Attempt<'_>, target: Target) -> Outcome {
     let name = &target.name;
     if !shared
         .accounts
-        .look(|accounts| accounts.is_removed(&target.uid))
+        .read(|accounts| accounts.is_removed(&target.uid))
     {
         return Ok(unchanged(format!("{name} is not banned")));
     }
@@ -217,7 +217,7 @@ pub(crate) async fn silence(
     if minutes == 0
         && !shared
             .accounts
-            .look(|accounts| accounts.is_muted_in(&target.uid, None, now))
+            .read(|accounts| accounts.is_muted_in(&target.uid, None, now))
     {
         return Ok(unchanged(format!("{name} is not silenced")));
     }
@@ -274,7 +274,7 @@ pub(crate) async fn reset_two_factor(attempt: &Attempt<'_>, target: Target) -> O
     if attempt.admin.is_operator() {
         if shared
             .accounts
-            .look(|accounts| accounts.second_factor(&target.uid).is_none())
+            .read(|accounts| accounts.second_factor(&target.uid).is_none())
         {
             return Ok(unchanged(format!(
                 "{name} has no two-factor authentication"

@@ -69,7 +69,7 @@ pub(crate) async fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, R
 
 fn everybody(admin: &Admin<'_>) -> BTreeMap<Uid, String> {
     let shared = admin.shared;
-    let (mut all, banned) = shared.accounts.look(|accounts| {
+    let (mut all, banned) = shared.accounts.read(|accounts| {
         let unclaimed = accounts
             .imported
             .iter()
@@ -87,7 +87,7 @@ fn everybody(admin: &Admin<'_>) -> BTreeMap<Uid, String> {
     all.extend(
         banned
             .into_iter()
-            .filter_map(|uid| Some((uid.clone(), shared.people().name(&uid)?.to_string()))),
+            .filter_map(|uid| Some((uid.clone(), shared.lock_people().name(&uid)?.to_string()))),
     );
     all.extend(
         listing::listed_people(shared, |account| !account.app)
@@ -105,14 +105,14 @@ fn is_unclaimed(accounts: &Accounts, uid: &Uid) -> bool {
 
 fn row(admin: &Admin<'_>, uid: &Uid, name: &str) -> Row {
     let now = admin.shared.now();
-    let people = admin.shared.people();
+    let people = admin.shared.lock_people();
     let seen = people
         .presence
         .is_here(uid)
         .then_some(now)
         .or_else(|| people.names.last_here(uid));
     drop(people);
-    let cells = admin.shared.accounts.look(|accounts| {
+    let cells = admin.shared.accounts.read(|accounts| {
         let status = if accounts.erased.contains(uid) {
             Cell::warning("erased")
         } else if accounts.has_lapsed(uid) {
@@ -166,14 +166,14 @@ fn row(admin: &Admin<'_>, uid: &Uid, name: &str) -> Row {
 pub(crate) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refusal> {
     let shared = admin.shared;
     let (uid, name) = admin.find_user(id)?;
-    if shared.accounts.look(|accounts| accounts.is_app(&uid)) {
+    if shared.accounts.read(|accounts| accounts.is_app(&uid)) {
         return apps::admin::item(admin, name.as_str())
             .await
             .map_err(|_| invalid(format!("{name} is an app without a token")));
     }
     let mut item = Table::new(COLUMNS).details(name.as_str(), row(admin, &uid, name.as_str()));
     let rooms = requests::describe(shared, admin.actor, &uid).map(|member| member.rooms);
-    let (groups, apps) = shared.accounts.look(|accounts| {
+    let (groups, apps) = shared.accounts.read(|accounts| {
         let groups = accounts
             .groups
             .all()
@@ -213,7 +213,7 @@ pub(crate) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refu
     item.add("devices", "Devices", some_names(devices.collect()));
     item.add("id", "ID", Cell::text(format!("={uid}")));
     let now = shared.now();
-    item.actions = shared.accounts.look(|accounts| {
+    item.actions = shared.accounts.read(|accounts| {
         let may_change = admin
             .actor
             .require_above(accounts.rank(&uid), name.as_str())

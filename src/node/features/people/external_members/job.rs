@@ -23,7 +23,7 @@ pub async fn run(shared: Arc<Shared>) {
         ));
         let has_externals = shared
             .accounts
-            .look(|accounts| accounts.externals().next().is_some());
+            .read(|accounts| accounts.externals().next().is_some());
         if has_externals && read_at != state && read_shared_rooms(&shared, None).await.is_ok() {
             introduce_people(&shared, &mut known);
             read_at = state;
@@ -37,7 +37,7 @@ pub async fn run(shared: Arc<Shared>) {
 fn introduce_people(shared: &Shared, known: &mut HashMap<Uid, BTreeSet<Uid>>) {
     let members = shared
         .accounts
-        .look(|accounts| Vec::from_iter(accounts.members().cloned()));
+        .read(|accounts| Vec::from_iter(accounts.members().cloned()));
     let mut before = std::mem::take(known);
     for uid in shared
         .watchers

@@ -22,7 +22,7 @@ use crate::store::{Reader, StoreError, Writers};
 /// # Errors
 /// `forbidden` in an open chat.
 pub(crate) fn check_external_possible(shared: &Shared) -> Result<(), Refusal> {
-    if shared.accounts.look(Accounts::access).is_open() {
+    if shared.accounts.read(Accounts::access).is_open() {
         let message = "external members need an invite-only chat, because anybody can read an open one: \
                        chat team set --access invite-only";
         return Err(Refusal::new(ErrorCode::Forbidden, message));
@@ -39,7 +39,7 @@ pub(crate) fn external_room_change(
 ) -> Change {
     let uid = uid.clone();
     let room = room.clone();
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         let Some(private) = accounts.rooms.get(&room) else {
             return Change::ExternalRoom { uid, room, on };
         };
@@ -68,7 +68,7 @@ pub(crate) async fn read_shared_rooms(
     shared: &Shared,
     uid: Option<&Uid>,
 ) -> Result<(), StoreError> {
-    let rooms: BTreeSet<RoomName> = shared.accounts.look(|accounts| {
+    let rooms: BTreeSet<RoomName> = shared.accounts.read(|accounts| {
         let all = accounts
             .externals()
             .filter(|(member, _)| uid.is_none_or(|uid| uid == *member));
@@ -89,14 +89,14 @@ pub(crate) async fn read_shared_rooms(
 }
 
 async fn read_partners(shared: &Shared, only: Option<&Uid>) -> Result<(), StoreError> {
-    let externals = shared.accounts.look(|accounts| {
+    let externals = shared.accounts.read(|accounts| {
         let all = accounts
             .externals()
             .filter(|(uid, _)| only.map_or(!accounts.is_removed(uid), |only| only == *uid));
         Vec::from_iter(all.map(|(uid, external)| (uid.clone(), external.since)))
     });
     for (uid, since) in externals {
-        let was_guest = shared.accounts.look(|accounts| {
+        let was_guest = shared.accounts.read(|accounts| {
             accounts
                 .imported
                 .profile(&uid)
@@ -116,7 +116,7 @@ async fn read_partners(shared: &Shared, only: Option<&Uid>) -> Result<(), StoreE
             Ok(others)
         };
         let others = shared.store.read(read).await?;
-        let partners = shared.accounts.look(|accounts| {
+        let partners = shared.accounts.read(|accounts| {
             others
                 .iter()
                 .flat_map(|other| {

@@ -76,7 +76,7 @@ pub(crate) async fn page(
     actor.require(Rank::Administrator, "list the external members")?;
     let users = shared
         .accounts
-        .look(|accounts| Vec::from_iter(accounts.externals().map(|(uid, _)| uid.clone())));
+        .read(|accounts| Vec::from_iter(accounts.externals().map(|(uid, _)| uid.clone())));
     let all = users
         .iter()
         .filter_map(|uid| describe(shared, actor, uid))
@@ -133,7 +133,7 @@ pub(crate) async fn set_external(
         let now = shared.now();
         changes = shared
             .accounts
-            .look(|accounts| accounts.making_external(&uid, end_date, now));
+            .read(|accounts| accounts.making_external(&uid, end_date, now));
     } else if before
         .as_ref()
         .is_some_and(|external| external.until != end_date)
@@ -143,11 +143,11 @@ pub(crate) async fn set_external(
             on: true,
             until: end_date,
         });
-        changes.extend(shared.accounts.look(|accounts| accounts.lifting_end(&uid)));
+        changes.extend(shared.accounts.read(|accounts| accounts.lifting_end(&uid)));
     }
     let ended = shared
         .accounts
-        .look(|accounts| accounts.ending_invitations_to(&remove, &uid, shared.now()));
+        .read(|accounts| accounts.ending_invitations_to(&remove, &uid, shared.now()));
     invitations.others += ended.len() as u32;
     changes.extend(ended);
     for (room, on) in add
@@ -182,7 +182,7 @@ async fn make_full_member(
     let (uid, name, before) = find_member(shared, actor, user)?;
     if let Some(before) = before {
         let mut changes = before.ending(&uid);
-        changes.extend(shared.accounts.look(|accounts| accounts.lifting_end(&uid)));
+        changes.extend(shared.accounts.read(|accounts| accounts.lifting_end(&uid)));
         shared.decide(actor.author(), "", changes).await?;
         rooms::land(shared, &uid, &rooms::landing_rooms(shared)).await;
     }
@@ -202,7 +202,7 @@ pub(crate) fn check_may_return(shared: &Shared, uid: &Uid, name: &UserName) -> R
     }
     match shared
         .accounts
-        .look(|accounts| accounts.external(uid)?.until)
+        .read(|accounts| accounts.external(uid)?.until)
     {
         Some(until) if until <= shared.now() => Err(forbidden(format!(
             "the end date of {name} has passed: set another one, as with chat user external {name} --until DATE"
@@ -214,7 +214,7 @@ pub(crate) fn check_may_return(shared: &Shared, uid: &Uid, name: &UserName) -> R
 /// Checks that no external member would gain by an open chat.
 pub(crate) fn check_no_externals(shared: &Shared) -> Result<(), Refusal> {
     let now = shared.now();
-    let has_some = shared.accounts.look(|accounts| {
+    let has_some = shared.accounts.read(|accounts| {
         accounts
             .externals()
             .any(|(uid, _)| !accounts.is_banned(uid))
@@ -243,7 +243,7 @@ pub(crate) fn find_member(
     let (uid, name) = find_person(shared, user)?;
     let (rank, external) = shared
         .accounts
-        .look(|accounts| (accounts.rank(&uid), accounts.external(&uid).cloned()));
+        .read(|accounts| (accounts.rank(&uid), accounts.external(&uid).cloned()));
     match rank {
         Rank::Guest if external.is_none() => Err(forbidden(format!(
             "{name} is not a member: only people with an account can be external"
@@ -290,7 +290,7 @@ pub(crate) async fn find_external_rooms(
 }
 
 pub(crate) fn describe(shared: &Shared, actor: &Actor, uid: &Uid) -> Option<ExternalMember> {
-    let (rooms, until, removed) = shared.accounts.look(|accounts| {
+    let (rooms, until, removed) = shared.accounts.read(|accounts| {
         let rooms = Vec::from_iter(accounts.rooms_of_external(uid).cloned());
         Some((
             rooms,
@@ -335,7 +335,7 @@ struct Holdings {
 
 impl Holdings {
     fn of(shared: &Shared, actor: &Actor, uid: &Uid) -> Holdings {
-        let (apps, rooms) = shared.accounts.look(|accounts| {
+        let (apps, rooms) = shared.accounts.read(|accounts| {
             let working = accounts
                 .apps_made_by(uid)
                 .filter(|(id, app)| accounts.why_stopped(id, app).is_none());

@@ -55,7 +55,7 @@ pub(crate) async fn list(admin: &Admin<'_>, query: &Query) -> Result<Table, Refu
             Bound::Unbounded,
             usize::MAX,
         )?);
-        shared.accounts.look(|accounts| {
+        shared.accounts.read(|accounts| {
             names.extend(
                 uid.iter()
                     .flat_map(|uid| accounts.rooms.rooms_of(uid))
@@ -135,7 +135,7 @@ fn row(admin: &Admin<'_>, room: &RoomName, last: Ts) -> Row {
             "active"
         }),
         Cell::Empty,
-        Cell::Text(retention_text(shared.accounts.look(|accounts| {
+        Cell::Text(retention_text(shared.accounts.read(|accounts| {
             accounts.retention.of(Some(room)).map(|limit| limit.days)
         }))),
         Cell::time(last),

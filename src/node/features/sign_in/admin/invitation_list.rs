@@ -101,7 +101,7 @@ fn is_team_link(admin: &Admin<'_>, id: &TicketId) -> bool {
     admin
         .shared
         .accounts
-        .look(|accounts| accounts.team.has_invitation(id))
+        .read(|accounts| accounts.team.has_invitation(id))
 }
 
 fn kind_and_rooms(admin: &Admin<'_>, id: &TicketId, ticket: &Ticket) -> (String, Vec<String>) {
@@ -119,7 +119,7 @@ fn kind_and_rooms(admin: &Admin<'_>, id: &TicketId, ticket: &Ticket) -> (String,
         (_, Some(terms))
             if shared
                 .accounts
-                .look(|accounts| accounts.ticket(id, now).is_none()) =>
+                .read(|accounts| accounts.ticket(id, now).is_none()) =>
         {
             ("external, paused".to_owned(), terms.rooms)
         }

@@ -41,7 +41,7 @@ pub(crate) fn forget_wrong_passwords(shared: &Shared, change: &Change) {
     let Change::Password { uid, .. } = change else {
         return;
     };
-    let names = shared.accounts.look(|accounts| {
+    let names = shared.accounts.read(|accounts| {
         let account = accounts.get(uid)?;
         Some([account.name.clone(), account.chosen_name.clone()])
     });

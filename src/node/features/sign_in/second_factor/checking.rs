@@ -32,7 +32,7 @@ pub(crate) async fn at_sign_in(
     name: &UserName,
     exchange: &CodeExchange,
 ) -> Result<Vec<Change>, Refusal> {
-    let must_set_up = shared.accounts.look(|accounts| {
+    let must_set_up = shared.accounts.read(|accounts| {
         accounts.second_factors.is_required && accounts.second_factor(uid).is_none()
     });
     if !must_set_up {
@@ -58,7 +58,7 @@ pub(crate) async fn check(
 ) -> Result<(), Refusal> {
     let Some(factor) = shared
         .accounts
-        .look(|accounts| accounts.second_factor(uid).cloned())
+        .read(|accounts| accounts.second_factor(uid).cloned())
     else {
         return Ok(());
     };
@@ -93,7 +93,7 @@ async fn spend(
     }
     let key = shared
         .accounts
-        .look(|accounts| accounts.secrets.seed_key(&factor.made));
+        .read(|accounts| accounts.secrets.seed_key(&factor.made));
     let code = key.and_then(|key| totp::find_step(&key, &factor.salt, typed, shared.now()));
     let Some(code) =
         code.or_else(|| totp::find_recovery_code(&factor.salt, &factor.recovery, typed))
@@ -135,7 +135,7 @@ async fn is_first_use(shared: &Shared, uid: &Uid, code: &UsedCode, fact: &Fact) 
     {
         sleep(FETCH_POLL).await;
     }
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         let first = accounts
             .second_factor(uid)
             .and_then(|factor| factor.first_use(code));

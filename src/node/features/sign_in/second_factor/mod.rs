@@ -47,14 +47,14 @@ pub(super) async fn change(
         None => {}
         Some(FactorAction::Begin) => {
             check_lacks_factor(shared, uid)?;
-            let name = shared.accounts.look(|accounts| accounts.name_of(uid));
+            let name = shared.accounts.read(|accounts| accounts.name_of(uid));
             setup = Some(checking::new_setup(shared, &name)?);
         }
         Some(FactorAction::On) => turn_on(context, request).await?,
         Some(FactorAction::Off)
             if shared
                 .accounts
-                .look(|accounts| accounts.second_factor(uid).is_none()) => {}
+                .read(|accounts| accounts.second_factor(uid).is_none()) => {}
         Some(FactorAction::Off) => {
             let Hidden(code) = request.code.ok_or_else(|| missing("code"))?;
             check(shared, uid, &CodeExchange::with(code, None)).await?;
@@ -67,7 +67,7 @@ pub(super) async fn change(
             tell(shared, uid, TURNED_OFF_NOTICE).await;
         }
     }
-    let status = shared.accounts.look(|accounts| {
+    let status = shared.accounts.read(|accounts| {
         let factor = accounts.second_factor(uid);
         FactorStatus {
             on: factor.is_some(),
@@ -98,7 +98,7 @@ async fn turn_on(context: &RequestContext, request: request::SecondFactor) -> Re
     let mut changes = checking::enrolment(shared, uid, &id, &code).map_err(of_code)?;
     if shared
         .accounts
-        .look(|accounts| accounts.has_chosen_password(uid))
+        .read(|accounts| accounts.has_chosen_password(uid))
     {
         let Hidden(password) = request.password.ok_or_else(|| missing("password"))?;
         context
@@ -109,7 +109,7 @@ async fn turn_on(context: &RequestContext, request: request::SecondFactor) -> Re
     check_lacks_factor(shared, uid)?;
     if shared
         .accounts
-        .look(|accounts| accounts.second_factor(uid).is_some())
+        .read(|accounts| accounts.second_factor(uid).is_some())
     {
         changes.insert(0, removal(uid));
     }
@@ -132,7 +132,7 @@ pub(super) async fn tell(shared: &Shared, uid: &Uid, notice: &str) {
 
 /// A factor whose seed has ended can be replaced.
 fn check_lacks_factor(shared: &Shared, uid: &Uid) -> Result<(), Refusal> {
-    if shared.accounts.look(|accounts| {
+    if shared.accounts.read(|accounts| {
         accounts.second_factor(uid).is_some() && !accounts.is_second_factor_due(uid)
     }) {
         Err(forbidden(format!(
@@ -159,7 +159,7 @@ pub(crate) async fn second_factor_policy(
     if let Some(on) = required {
         set_required(shared, actor, on).await?;
     }
-    Ok(shared.accounts.look(|accounts| {
+    Ok(shared.accounts.read(|accounts| {
         let members = accounts
             .users()
             .filter(|(_, account)| !account.removed)
@@ -193,7 +193,7 @@ async fn reset_factor(shared: &Shared, actor: &Actor, user: &UserRef) -> Result<
     let (uid, name) = find_user(shared, user)?;
     if shared
         .accounts
-        .look(|accounts| accounts.second_factor(&uid).is_none())
+        .read(|accounts| accounts.second_factor(&uid).is_none())
     {
         return Err(forbidden(format!("{name} has no {FEATURE}")));
     }
@@ -207,7 +207,7 @@ async fn set_required(shared: &Shared, actor: &Actor, on: bool) -> Result<(), Re
     if on
         == shared
             .accounts
-            .look(|accounts| accounts.second_factors.is_required)
+            .read(|accounts| accounts.second_factors.is_required)
     {
         return Ok(());
     }

@@ -16,7 +16,7 @@ pub(crate) fn issue_token(
     user: &UserRecord,
     sign_in: DeviceSignIn,
 ) -> String {
-    let rank = shared.accounts.look(|accounts| accounts.rank(&user.uid));
+    let rank = shared.accounts.read(|accounts| accounts.rank(&user.uid));
     tokens.sign(user, shared.now(), sign_in, known(shared, &user.uid), rank)
 }
 
@@ -50,5 +50,5 @@ pub(crate) fn check_token(
 pub(crate) fn known(shared: &Shared, uid: &Uid) -> KnownFactor {
     shared
         .accounts
-        .look(|accounts| accounts.second_factors.known(uid))
+        .read(|accounts| accounts.second_factors.known(uid))
 }

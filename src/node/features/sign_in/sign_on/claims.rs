@@ -73,7 +73,7 @@ pub(super) async fn verify(
             let member = check_password(shared, name, password, from).await?;
             let uid = member.uid;
             let password_at = member.password_at;
-            if shared.accounts.look(|accounts| {
+            if shared.accounts.read(|accounts| {
                 accounts.second_factors.is_required && accounts.second_factor(&uid).is_none()
             }) {
                 let message = "this chat requires two-factor authentication: sign in with your password and \
@@ -97,17 +97,17 @@ pub(super) async fn verify(
 
 /// Refuses a member's token, because a stolen one would become a lasting key.
 fn guest_of(shared: &Shared, token: &str) -> Result<(Uid, UserName), Refusal> {
-    let last_seen = |uid: &Uid| shared.people().names.last_seen(uid);
+    let last_seen = |uid: &Uid| shared.lock_people().names.last_seen(uid);
     let user = shared.tokens.check(token, shared.now(), last_seen)?;
     if !shared
         .accounts
-        .look(|accounts| accounts.is_guest(&user.uid))
+        .read(|accounts| accounts.is_guest(&user.uid))
     {
         let message = "this token is a member's: give that member's name and password";
         return Err(Refusal::new(ErrorCode::BadToken, message));
     }
     let user = check_device(shared, user)?;
-    let name = shared.people().name(&user.uid).cloned();
+    let name = shared.lock_people().name(&user.uid).cloned();
     Ok((user.uid, name.unwrap_or(user.name)))
 }
 
@@ -125,7 +125,7 @@ fn uid_of_new(shared: &Shared, request: &SignOn) -> Uid {
     let is_used = |accounts: &Accounts, earlier| !accounts.is_guest(&uid_of(earlier));
     let earlier = shared
         .accounts
-        .look(|accounts| (0..u32::MAX).find(|earlier| !is_used(accounts, *earlier)));
+        .read(|accounts| (0..u32::MAX).find(|earlier| !is_used(accounts, *earlier)));
     uid_of(earlier.unwrap_or_default())
 }
 

@@ -29,7 +29,7 @@ pub(super) async fn remove_lapsed(shared: &Shared, issuer: &str) {
         let revision = shared.accounts.revision();
         let mut users = shared
             .accounts
-            .look(|accounts| accounts.lapsing(issuer, now));
+            .read(|accounts| accounts.lapsing(issuer, now));
         if users.is_empty() {
             return;
         }
@@ -55,7 +55,7 @@ fn lapse(uid: &Uid) -> [Change; 2] {
 
 /// Lists the links in the order of the members' names.
 pub(crate) fn sign_on_links(shared: &Shared) -> Vec<SignOnInfo> {
-    let mut links: Vec<SignOnInfo> = shared.accounts.look(|accounts| {
+    let mut links: Vec<SignOnInfo> = shared.accounts.read(|accounts| {
         let lasting = accounts
             .users()
             .filter_map(|(uid, _)| Some((uid, accounts.lasting_link(uid)?)));
@@ -93,7 +93,7 @@ pub(crate) async fn unlink(shared: &Shared, user: &UserRef) -> Result<(), Refusa
     let (uid, name) = find_user(shared, user)?;
     if shared
         .accounts
-        .look(|accounts| accounts.lasting_link(&uid).is_none())
+        .read(|accounts| accounts.lasting_link(&uid).is_none())
     {
         return Err(forbidden(format!(
             "{name} does not use single sign-on; chat signon lists who does"
@@ -127,7 +127,7 @@ pub(crate) async fn move_issuer(
     let _alone = shared.redeeming.lock().await;
     let (changes, skipped) = shared
         .accounts
-        .look(|accounts| moved_links(accounts, from, to));
+        .read(|accounts| moved_links(accounts, from, to));
     if changes.is_empty() && skipped.is_empty() {
         return Err(forbidden(format!(
             "nobody signs on at {from}; chat signon lists the issuers"

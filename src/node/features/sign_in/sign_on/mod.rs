@@ -43,7 +43,7 @@ pub(crate) async fn sign_on(
     shared.wait_until_current().await?;
     let issuer = shared
         .accounts
-        .look(|accounts| accounts.known_issuer(&request.issuer, &request.subject));
+        .read(|accounts| accounts.known_issuer(&request.issuer, &request.subject));
     let request = &SignOn {
         issuer,
         ..request.clone()
@@ -91,7 +91,7 @@ pub(crate) async fn sign_on(
 /// Somebody who was banned and erased is known only by a hash, which may be of a former secret or a former issuer.
 fn linked_member(shared: &Shared, request: &SignOn) -> Result<Option<Uid>, Refusal> {
     let secret = &shared.config.secret;
-    shared.accounts.look(|accounts| {
+    shared.accounts.read(|accounts| {
         let mut linked = None;
         for issuer in accounts.sign_ons.names_of(&request.issuer) {
             for secret in std::iter::once(secret).chain(secret.former()) {
@@ -144,7 +144,7 @@ async fn store(
         let now = shared.now();
         let mut decided = shared
             .accounts
-            .look(|accounts| decision::decide(accounts, request, person_hash, claim, now))?;
+            .read(|accounts| decision::decide(accounts, request, person_hash, claim, now))?;
         decided.changes.extend(sign_outs.iter().cloned());
         if decided.changes.is_empty()
             || shared
@@ -158,7 +158,7 @@ async fn store(
 
 fn issue_token(shared: &Shared, request: &SignOn, uid: &Uid) -> Result<String, Refusal> {
     let now = shared.now();
-    let (name, sign_in) = shared.accounts.look(|accounts| {
+    let (name, sign_in) = shared.accounts.read(|accounts| {
         // A first sign-on on both sides of a partition sets two random passwords, and the nodes sign out the
         // devices of the later one. This device has used neither, so it names a time just after its own.
         let after = i64::from(accounts.has_random_password(uid));
@@ -173,7 +173,7 @@ fn issue_token(shared: &Shared, request: &SignOn, uid: &Uid) -> Result<String, R
     });
     let name =
         name.ok_or_else(|| Refusal::new(ErrorCode::NoSuchUser, "this account no longer exists"))?;
-    let known = shared.people().names.record(uid).cloned();
+    let known = shared.lock_people().names.record(uid).cloned();
     let record = known.unwrap_or_else(|| UserRecord {
         uid: uid.clone(),
         name,

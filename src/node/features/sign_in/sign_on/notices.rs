@@ -7,7 +7,7 @@ use chat_protocol::fact::{Change, Fact};
 use chat_protocol::{ServerFrame, Uid};
 
 use crate::accounts::facts::SignOnLimit;
-use crate::rooms::{ChannelKey, RingLine};
+use crate::hub::{ChannelKey, RingLine};
 use crate::shared::Shared;
 
 /// Tells the user's sessions if the limit is near. Call it when a session has opened.
@@ -39,7 +39,7 @@ pub(crate) fn announce_sign_ons(shared: &Shared, facts: &[Arc<Fact>]) {
 }
 
 fn near_sign_on_limit(shared: &Shared, uid: &Uid) -> Option<SignOnLimit> {
-    let limit = shared.accounts.look(|accounts| accounts.sign_on_limit(uid));
+    let limit = shared.accounts.read(|accounts| accounts.sign_on_limit(uid));
     limit.filter(|limit| limit.is_near(shared.now()))
 }
 

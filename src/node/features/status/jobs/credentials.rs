@@ -26,7 +26,7 @@ pub(super) async fn watch(shared: Arc<Shared>) {
         let state = Some((shared.accounts.facts_revision(), issuers.clone()));
         if std::mem::replace(&mut judged, state.clone()) != state {
             let now = shared.now();
-            let alarms = shared.accounts.look(|accounts| {
+            let alarms = shared.accounts.read(|accounts| {
                 let overused = accounts.overused_tickets().take(ALARMS_MAX);
                 let mut alarms = stopped_apps(accounts);
                 alarms.extend(overused.map(|(id, ticket)| used_twice(accounts, id, ticket)));

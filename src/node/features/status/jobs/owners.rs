@@ -113,7 +113,7 @@ async fn post(
     text: String,
     nonce: impl Fn(&RoomKey) -> Result<Nonce, Refusal>,
 ) -> Result<bool, Refusal> {
-    let owners: Vec<(Uid, UserName)> = shared.accounts.look(|accounts| {
+    let owners: Vec<(Uid, UserName)> = shared.accounts.read(|accounts| {
         let owners = accounts
             .users()
             .filter(|(_, account)| account.rank == Rank::Owner && !account.removed);

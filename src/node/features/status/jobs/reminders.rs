@@ -46,7 +46,7 @@ pub(super) async fn send(shared: Arc<Shared>) {
         let job_order = shared.job_order();
         let now = shared.now();
         let waited = std::mem::take(&mut waiting);
-        let due: Vec<(Uid, Reminder)> = shared.accounts.look(|accounts| {
+        let due: Vec<(Uid, Reminder)> = shared.accounts.read(|accounts| {
             let for_owners = of_banned_creators(accounts, now);
             let users = accounts.users().filter(|(_, account)| !account.removed);
             let due = users.filter_map(|(uid, account)| {

@@ -48,7 +48,7 @@ pub(crate) async fn open(attempt: &Attempt<'_>) -> Outcome {
     // An owner can also decide that a chat stays open.
     if shared
         .accounts
-        .look(|accounts| accounts.access().is_open() && accounts.team.is_access_decided)
+        .read(|accounts| accounts.access().is_open() && accounts.team.is_access_decided)
     {
         return Ok(unchanged("the chat is open already"));
     }
@@ -103,7 +103,7 @@ pub(crate) async fn make_invite_only(attempt: &Attempt<'_>, keep: &[String]) -> 
     if access_request::is_closed_with(shared, &kept) {
         return Ok(unchanged("the chat is invite-only already"));
     }
-    let is_open = shared.accounts.look(|accounts| accounts.access().is_open());
+    let is_open = shared.accounts.read(|accounts| accounts.access().is_open());
     let mut leaving = Vec::from_iter(
         guests
             .iter()
@@ -133,7 +133,7 @@ pub(crate) async fn make_invite_only(attempt: &Attempt<'_>, keep: &[String]) -> 
     }
     if shared
         .accounts
-        .look(|accounts| accounts.members().next().is_none())
+        .read(|accounts| accounts.members().next().is_none())
     {
         report.lines.push("Nobody has an account yet. `chat invitation create --owner` prints a link for the first owner.".to_owned());
     }
@@ -146,7 +146,7 @@ pub(crate) async fn allow_offline_copies(attempt: &Attempt<'_>, on: bool) -> Out
     let rule = if on { "on" } else { "off" };
     if shared
         .accounts
-        .look(|accounts| accounts.team.forbids_offline_copies)
+        .read(|accounts| accounts.team.forbids_offline_copies)
         != on
     {
         return Ok(unchanged(format!("offline copies are {rule} already")));

@@ -62,7 +62,7 @@ fn offline_copies_setting(admin: &Admin<'_>) -> Setting {
     let is_off = admin
         .shared
         .accounts
-        .look(|accounts| accounts.team.forbids_offline_copies);
+        .read(|accounts| accounts.team.forbids_offline_copies);
     let (value, button) = if is_off {
         ("off", "Turn on")
     } else {
@@ -80,7 +80,7 @@ fn offline_copies_setting(admin: &Admin<'_>) -> Setting {
 fn all_settings(admin: &Admin<'_>) -> [Setting; 6] {
     let team = requests::settings(admin.shared, admin.actor);
     let is_open = announced_access(admin.shared).is_open();
-    let (is_required, days) = admin.shared.accounts.look(|accounts| {
+    let (is_required, days) = admin.shared.accounts.read(|accounts| {
         (
             accounts.second_factors.is_required,
             accounts.retention.of(None).map(|limit| limit.days),

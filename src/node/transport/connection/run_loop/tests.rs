@@ -13,7 +13,7 @@ use super::Wakeup;
 use crate::Node;
 use crate::accounts::facts::SignedOut;
 use crate::dispatch::tests::{EXPEL, JOIN, ask, room_of_two};
-use crate::rooms::{ChannelKey, RingLine, Subscriptions};
+use crate::hub::{ChannelKey, RingLine, Subscriptions};
 use crate::session::{Answer, Handling, NodeSession};
 use crate::transport::connection::{Connection, Mode, OUTPUT_BYTES_HIGH};
 use crate::transport::replay::LogReplay;

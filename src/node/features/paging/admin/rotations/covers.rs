@@ -34,7 +34,7 @@ pub(crate) async fn add(
         zone => parse_zone(zone)?,
     };
     let time = parse_period(admin, &group, from, until, &zone)?;
-    if shared.accounts.look(|accounts| accounts.is_removed(&uid)) {
+    if shared.accounts.read(|accounts| accounts.is_removed(&uid)) {
         return Err(invalid(format!(
             "the sign-on of {person} has expired, so no page would reach them"
         ))
@@ -129,7 +129,7 @@ fn check_hours(
     let roster = admin
         .shared
         .accounts
-        .look(|accounts| Roster::edited(accounts, &group.name, now, cover));
+        .read(|accounts| Roster::edited(accounts, &group.name, now, cover));
     let basis = Basis::Cover(group.schedule().next_cover_number());
     let duties = roster.duties(time.start);
     let (covered, others): (Vec<_>, Vec<_>) = duties
@@ -183,7 +183,7 @@ fn coverable(attempt: &Attempt<'_>, name: &str) -> Result<Rotating, Refusal> {
     let group = attempt.admin.find_rotating(name)?;
     let now = attempt.admin.shared.now();
     let day_ago = Ts(now.0 - DAY_US);
-    let changes = attempt.admin.shared.accounts.look(|accounts| {
+    let changes = attempt.admin.shared.accounts.read(|accounts| {
         accounts
             .groups
             .schedule(&group.name)

@@ -36,7 +36,7 @@ pub(crate) async fn run(shared: Arc<Shared>) {
         let mut alarms = Vec::new();
         let groups = shared
             .accounts
-            .look(|accounts| accounts.groups.for_paging());
+            .read(|accounts| accounts.groups.for_paging());
         let rosters = Vec::from_iter(groups.iter().map(|group| shared.paging().roster(group)));
         let rooms = alert_rooms(&shared, &rosters);
         for (group, roster) in groups.iter().zip(&rosters) {
@@ -76,7 +76,7 @@ impl Handover {
         }
         let is_informed = shared
             .accounts
-            .look(|accounts| accounts.groups.handed_over_at(group).is_some());
+            .read(|accounts| accounts.groups.handed_over_at(group).is_some());
         // Two nodes whose clocks are far apart would otherwise undo each other's handovers without end.
         let duty = Some((roster.on_call(now), roster.changed_at().len()));
         self.written.take_if(|_| !is_informed);
@@ -96,7 +96,7 @@ fn alert_rooms<'a>(shared: &Shared, rosters: &'a [Roster]) -> HashMap<&'a str, V
     for roster in rosters {
         let rooms = shared
             .accounts
-            .look(|accounts| accounts.alert_rooms(roster.group()));
+            .read(|accounts| accounts.alert_rooms(roster.group()));
         for group in roster.groups_since(shared.now()) {
             all.entry(group).or_default().extend(rooms.iter().cloned());
         }

@@ -82,7 +82,7 @@ pub(crate) async fn run(shared: Arc<Shared>) {
 /// Returns them the oldest first.
 fn recent_changes(shared: &Shared) -> Vec<Change> {
     let earliest = Ts(shared.now().0 - FOLLOWED_US);
-    let scheduled = shared.accounts.look(|accounts| {
+    let scheduled = shared.accounts.read(|accounts| {
         let mut groups = accounts.groups.for_paging();
         groups.retain(|group| !accounts.groups.schedule(group).is_empty());
         groups
@@ -106,7 +106,7 @@ async fn tell(shared: &Shared, change: &Change) -> Result<(), Refusal> {
     let now = shared.now();
     let mut messages = BTreeMap::<Uid, Vec<Section>>::new();
     for (group, _) in &change.groups {
-        let [before, after] = shared.accounts.look(|accounts| {
+        let [before, after] = shared.accounts.read(|accounts| {
             [Ts(at.0 - 1), at].map(|as_of| Arc::new(Roster::as_of(accounts, group, now, as_of)))
         });
         let roster = Arc::clone(&after);
@@ -126,7 +126,7 @@ async fn tell(shared: &Shared, change: &Change) -> Result<(), Refusal> {
         }
     }
     for (uid, sections) in messages {
-        if !shared.accounts.look(|accounts| accounts.is_removed(&uid)) {
+        if !shared.accounts.read(|accounts| accounts.is_removed(&uid)) {
             let text = text(shared, &uid, &sections, at);
             shared
                 .tell_member(&uid, &topic(&sections, at), &text)
@@ -156,7 +156,7 @@ fn topic(sections: &[Section], at: Ts) -> String {
 }
 
 fn text(shared: &Shared, uid: &Uid, sections: &[Section], at: Ts) -> String {
-    let scheduler = shared.accounts.look(|accounts| {
+    let scheduler = shared.accounts.read(|accounts| {
         let mut groups = sections
             .iter()
             .flat_map(|section| section.roster.groups_since(at));

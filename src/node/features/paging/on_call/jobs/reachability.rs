@@ -32,14 +32,14 @@ impl Reachability {
     ) -> Option<Alarm> {
         let now = shared.now();
         let schedule = roster.schedule();
-        let (mut members, was_paged) = shared.accounts.look(|accounts| {
+        let (mut members, was_paged) = shared.accounts.read(|accounts| {
             (
                 accounts.groups.members_at(group, NEVER).to_vec(),
                 accounts.groups.was_paged(group),
             )
         });
         members
-            .retain(|uid| was_paged && !shared.accounts.look(|accounts| accounts.is_removed(uid)));
+            .retain(|uid| was_paged && !shared.accounts.read(|accounts| accounts.is_removed(uid)));
         for uid in members.iter().chain(schedule.people_since(now)) {
             self.follow_devices(shared, group, uid).await;
         }
@@ -124,7 +124,7 @@ impl Reachability {
             let text = format!(
                 "Your last notification device was removed, so pages for `@{group}` cannot reach you. {ADD_DEVICE_ADVICE}"
             );
-            let is_banned = shared.accounts.look(|accounts| accounts.is_banned(uid));
+            let is_banned = shared.accounts.read(|accounts| accounts.is_banned(uid));
             if is_banned
                 || shared
                     .paging()
