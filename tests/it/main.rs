@@ -3,10 +3,11 @@
 
 #![allow(clippy::unwrap_used)]
 
-// Each feature of the node has the folder of its name in `src/node/features/`.
+// Each of these folders tests the feature of its name in `src/node/features/`, with the small ones near it.
 mod apps; // apps' accounts, bots, incoming and outgoing webhooks
 mod files; // uploads, downloads, previews, and copies on other nodes
 mod import; // `chat import`, and the move from Slack
+mod messages; // sending, resuming, retention, erasing
 mod notifications; // which messages are pushed, when, and where to
 mod paging; // urgent messages, alerts, rotations, heartbeats
 mod people; // names, presence, ranks, moderation, a team's settings
@@ -19,7 +20,6 @@ mod unread; // unread counts and mentions
 // These folders test the core of the node, which all features use.
 mod administration; // the lists and forms of administrators
 mod cluster; // replication, faults of nodes, clocks, the engines
-mod messages; // sending, resuming, retention, erasing
 mod operations; // alarms, metrics, backups, repairs, the data of earlier releases
 mod protocol; // the client port: frames, error codes, limits, TLS
 
