@@ -6,6 +6,7 @@ use chat_protocol::erasure::shown_text;
 use chat_protocol::limits::{REACTIONS_BYTES_MAX, REACTIONS_MAX};
 use chat_protocol::names::name_from_stored;
 use chat_protocol::server::{Message, MessageUpdate};
+use chat_protocol::text::json_escaped_bytes;
 use chat_protocol::{Body, Event, MessageId, Nonce, Ts, Uid};
 use rusqlite::{Connection, Row};
 
@@ -233,15 +234,4 @@ pub(super) fn update_bytes(update: &MessageUpdate) -> usize {
     /// The approximate size of the field names, ids and numbers.
     const OVERHEAD_BYTES: usize = 200;
     OVERHEAD_BYTES + update.text.as_deref().map_or(0, json_escaped_bytes)
-}
-
-/// Returns the size of the text in JSON, which writes control characters as six bytes, and quotes and
-/// backslashes as two.
-fn json_escaped_bytes(text: &str) -> usize {
-    let escaped = |b: u8| match b {
-        0..0x20 => 6,
-        b'"' | b'\\' => 2,
-        _ => 1,
-    };
-    text.bytes().map(escaped).sum()
 }
