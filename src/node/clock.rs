@@ -4,8 +4,9 @@
 //! towards the wall clock, and follows a step of the wall clock that has lasted half a minute. The node uses this clock
 //! unless two other machines outvote it. The hybrid logical clock of the [store](super::store) builds on this time.
 //!
-//! The time can therefore jump in both directions. Use `now` for dates, and `steady` for durations. Whatever is timed
-//! and cannot be undone pauses while the time is in doubt. A stored time may lie in the future; `unless_future` discards it.
+//! The time can therefore jump in both directions. Use `now` for dates, and `steady` for timeouts and rate limits.
+//! Whatever is timed and cannot be undone pauses while the time is in doubt. A stored time may lie in the future;
+//! `unless_future` discards it.
 //!
 //! [`Discipline`] calculates the corrections and is pure; [`NodeClock`] reads the machine's clocks.
 
@@ -39,8 +40,6 @@ use super::store::Clock;
 /// operation, an event can be ahead by half of this limit, because a client may ask for a timestamp up to
 /// `CLOCK_AHEAD_MAX` in the future.
 pub const OWN_LOG_AHEAD: Duration = CLOCK_AHEAD_MAX.saturating_mul(2);
-
-pub(crate) const AGREEMENT_US: i64 = micros(AGREEMENT);
 
 /// Maximum number of urgent messages whose beginning the clock remembers. The older half makes room, so reading
 /// any number of old pages costs little, and leaves the newest ones.
@@ -94,10 +93,9 @@ impl NodeClock {
         }
     }
 
-    /// Returns a time that advances with the monotonic clock and is never set back. Use it for
-    /// durations.
-    pub fn steady(&self) -> Ts {
-        self.base()
+    /// Returns the time since the node's start, by the monotonic clock. Use it for timeouts and rate limits.
+    pub fn steady(&self) -> SteadyTime {
+        SteadyTime::after_start(self.started.elapsed())
     }
 
     /// Returns the wall clock at the start plus the monotonic time since then. It makes no steps.
@@ -208,9 +206,8 @@ impl NodeClock {
     }
 
     /// Returns the earliest date that this run can have given to something of this age.
-    pub(crate) fn earliest_date(&self, age_us: i64) -> Ts {
-        self.base()
-            .shifted(self.least_us.load(Ordering::Relaxed) - age_us)
+    pub(crate) fn earliest_date(&self, age: Duration) -> Ts {
+        self.base().shifted(self.least_us.load(Ordering::Relaxed)) - age
     }
 
     /// Returns when a message became urgent, by the present time. That is `recorded`, unless the time has jumped since
@@ -222,7 +219,7 @@ impl NodeClock {
             let (_, median, _) = times.select_nth_unstable(BEGINNINGS_MAX / 2 - 1);
             beginnings.retain(|_, began| *began > *median);
         }
-        let steady = self.elapsed();
+        let steady = self.steady();
         let now = self.date_at(steady);
         let first_seen = steady - now.since(recorded);
         let age = steady.since(*beginnings.entry(id.clone()).or_insert(first_seen));
@@ -253,7 +250,7 @@ impl NodeClock {
     pub(crate) fn record_peer_event(&self, ts: Ts, last_written: Ts) {
         let now = self.now();
         if is_future(last_written, now) && ts.abs_diff(now) <= CLOCK_AHEAD_MAX {
-            *lock(&self.peer_returned_at) = Some(self.elapsed());
+            *lock(&self.peer_returned_at) = Some(self.steady());
         }
     }
 
@@ -264,11 +261,11 @@ impl NodeClock {
 
     fn may_date_earlier(&self) -> bool {
         let has_peer_returned =
-            lock(&self.peer_returned_at).is_some_and(|at| self.elapsed().since(at) < OWN_LOG_AHEAD);
+            lock(&self.peer_returned_at).is_some_and(|at| self.steady().since(at) < OWN_LOG_AHEAD);
         let is_before_verified = is_future(lock(&self.floor).verified, self.now());
         self.dates_by_clock.load(Ordering::Relaxed)
             || (!is_before_verified
-                && lock(&self.discipline).may_date_earlier(self.elapsed(), has_peer_returned))
+                && lock(&self.discipline).may_date_earlier(self.steady(), has_peer_returned))
     }
 
     pub(crate) fn set_error(&self, error_us: i64) {
@@ -278,13 +275,13 @@ impl NodeClock {
     /// Records that another node's clock is `offset_us` microseconds ahead of this node's clock. Both clocks are read
     /// before their correction by a majority.
     pub fn record_offset(&self, node: &str, offset_us: i64) {
-        lock(&self.discipline).record_offset(self.elapsed(), node, offset_us);
+        lock(&self.discipline).record_offset(self.steady(), node, offset_us);
     }
 
     /// Adjusts the time to the wall clock and to the clocks of the other nodes. Call it regularly.
     pub fn keep(&self) {
         let mut discipline = lock(&self.discipline);
-        let now = self.elapsed();
+        let now = self.steady();
         if let Some(step_us) = discipline.follow(now, self.wall().offset_us(self.own())) {
             tracing::warn!(
                 seconds = step_us / 1_000_000,
@@ -305,10 +302,6 @@ impl NodeClock {
         self.clock_count.load(Ordering::Acquire)
     }
 
-    fn elapsed(&self) -> SteadyTime {
-        SteadyTime::after_start(self.started.elapsed())
-    }
-
     /// Returns the date of a steady time, by the present adjustment.
     fn date_at(&self, steady: SteadyTime) -> Ts {
         (self.wall_at_start + steady.since_start()).shifted(self.adjustment_us())
@@ -317,7 +310,7 @@ impl NodeClock {
 
 impl Clock for NodeClock {
     fn now(&self) -> Ts {
-        self.date_at(self.elapsed())
+        self.date_at(self.steady())
     }
 }
 

@@ -313,8 +313,7 @@ fn open_blocking(
     accounts.read(|accounts| names.reserve(accounts, now));
     let people = People {
         // Node names are not unique, so nodes identify each other by their origin.
-        presence: Presence::new(store.origin().as_str(), incarnation)
-            .with_silence(node_silent.as_micros() as i64),
+        presence: Presence::new(store.origin().as_str(), incarnation).with_silence(node_silent),
         names,
     };
     Ok(OpenedData {

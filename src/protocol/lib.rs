@@ -24,7 +24,6 @@ pub mod requests;
 pub mod slash_commands;
 mod texts;
 pub mod time;
-pub mod time_units;
 
 #[cfg(test)]
 mod typescript;

@@ -4,8 +4,6 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use crate::time::micros;
-
 /// The version of the protocol. A server announces it in its first frame, `connect`.
 pub const PROTOCOL_VERSION: u32 = 1;
 
@@ -84,12 +82,10 @@ pub const ROOM_USERS_LISTED: usize = 100;
 /// gives each new event a later timestamp than all events that it has stored. It makes an exception for events that are
 /// further ahead than this limit, because they probably come from a wrong clock.
 pub const CLOCK_AHEAD_MAX: Duration = Duration::from_secs(10);
-pub const CLOCK_AHEAD_MAX_US: i64 = micros(CLOCK_AHEAD_MAX);
 
 /// A node marks a message as late if the message arrives more than this long after its time `ts`, and the room already
 /// has newer messages. Clients then show that the message came late.
 pub const LATE_AFTER: Duration = Duration::from_secs(5);
-pub const LATE_AFTER_US: i64 = micros(LATE_AFTER);
 
 /// Maximum connections from one address to a node. A team of 1,000 may share the address of its office, each person with
 /// a terminal and some tabs.
@@ -148,7 +144,6 @@ pub const ABANDONED_DEVICE_SIGN_INS: usize = 1_000;
 
 /// The time between a device's sign-in and its last use from which the device counts as being in use.
 pub const DEVICE_IN_USE: Duration = Duration::from_hours(1);
-pub const DEVICE_IN_USE_US: i64 = micros(DEVICE_IN_USE);
 
 /// Maximum reactions to one message, and maximum bytes of their emoji and names. A page with the message fits into a
 /// line.

@@ -90,11 +90,6 @@ impl Ts {
     pub fn is_within_last(self, span: Duration, now: Ts) -> bool {
         now.checked_since(self).is_some_and(|age| age < span)
     }
-
-    /// Like [`Ts::is_within_last`], with the span in microseconds.
-    pub fn is_within(self, span_us: i64, now: Ts) -> bool {
-        (0..span_us).contains(&now.offset_us(self))
-    }
 }
 
 /// A time on a monotonic clock, counted from that clock's start. It never jumps, so it suits timeouts and rate limits.

@@ -18,6 +18,7 @@ pub use chat_protocol::fact::Fact;
 pub use chat_protocol::health::{Alarm, AlarmKind, AlarmLevel};
 pub use chat_protocol::peer::Incarnation;
 pub use chat_protocol::public_url::PublicUrl;
+pub use chat_protocol::time::SteadyTime;
 pub use chat_protocol::{
     Body, Claim, ClientFrame, ErrorCode, Event, HistoryRange, MessageId, Nonce, Origin, Re,
     Refusal, Request, Response, RoomKey, RoomName, RoomRef, Seq, ServerFrame, Text, Ts, Uid,

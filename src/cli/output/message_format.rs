@@ -91,6 +91,8 @@ pub(crate) fn escape_json(json: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::time::HOUR;
+
     use super::*;
 
     fn message(text: &str) -> Message {
@@ -124,9 +126,9 @@ mod tests {
     #[test]
     fn the_first_message_of_a_new_day_is_printed_with_the_date() {
         let mut transcript = Transcript::default();
-        let mut said = |ts: i64, now: &str| {
+        let mut said = |hours: u32, now: &str| {
             let mut message = message("hello");
-            message.ts.0 += ts * 3600 * 1_000_000;
+            message.ts += hours * HOUR;
             transcript.format_message(&message, &at(now))
         };
         assert_eq!(said(0, "2025-11-22T12:04[UTC]"), "12:04 alice: hello\n");

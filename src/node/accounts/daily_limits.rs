@@ -7,7 +7,7 @@ use chat_protocol::limits::{
     ALL_GUESTS_DECISIONS_PER_DAY, DELETIONS_PER_DAY, GUEST_DECISIONS_PER_DAY, MAIL_CODES_PER_DAY,
     MEMBER_DECISIONS_PER_DAY, PASSWORD_CHANGES_PER_DAY, RENAMES_PER_DAY, SETTINGS_PER_DAY,
 };
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
 
 use super::facts::{Accounts, Facts};
@@ -52,7 +52,7 @@ pub(crate) fn check(
     let Some(limit) = limit_of(changes).filter(|_| !changes.iter().all(mutes)) else {
         return Ok(());
     };
-    let today = &all[all.partition_point(|fact| now.0 - fact.ts.0 >= DAY_US)..];
+    let today = &all[all.partition_point(|fact| now.since(fact.ts) >= DAY)..];
     let is_guest = accounts.is_guest(uid);
     let (max, what) = match limit {
         Limit::Deletions => (DELETIONS_PER_DAY, "deletions of others' messages"),
@@ -102,7 +102,7 @@ fn check_count(
     let Some(oldest) = today.iter().rev().filter(counts).nth(max - 1) else {
         return Ok(());
     };
-    let left_ms = (oldest.ts.0 + DAY_US - now.0) / 1000 + 1;
+    let left_ms = (oldest.ts + DAY).since(now).as_millis() + 1;
     let wait = match left_ms / 60_000 + 1 {
         minutes @ ..120 => format!("{minutes} min"),
         minutes => format!("{} h", (minutes + 58) / 60),
@@ -176,7 +176,7 @@ fn is_unlimited(change: &Change) -> bool {
 #[cfg(test)]
 mod tests {
     use chat_protocol::fact::{PasswordHash, TicketId};
-    use chat_protocol::time_units::HOUR_US;
+    use chat_protocol::time::{HOUR, micros};
     use chat_protocol::{MessageId, Nonce, Origin, RoomName, UserName};
 
     use super::*;
@@ -225,7 +225,7 @@ mod tests {
             all,
             facts.accounts(),
             &uid(by),
-            Ts(1 + hour * HOUR_US),
+            Ts(1 + hour * micros(HOUR)),
             changes,
         )
     }
@@ -302,7 +302,7 @@ mod tests {
             },
             Change::Muted {
                 uid: uid.clone(),
-                until: Ts(DAY_US),
+                until: Ts(0) + DAY,
                 room: Some(room()),
             },
             Change::DeviceSignedOut {

@@ -5,6 +5,8 @@
 //! right, because only somebody who knows the cluster's secret can calculate the MAC. So the node need not know the
 //! user, and asks no other node.
 
+use std::time::Duration;
+
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use chat_common::starttls::cluster_fingerprint;
@@ -13,15 +15,15 @@ use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::Rank;
 use chat_protocol::names::UserName;
 use chat_protocol::presence::UserRecord;
+use chat_protocol::time::days;
 use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
 use serde::{Deserialize, Serialize};
 
 use super::facts::DeviceSignIn;
 use super::facts::KnownFactor;
 
-/// A token's lifetime in microseconds. It counts from when the token was issued or its user was last online, whichever
-/// is later.
-pub const TOKEN_VALID_US: i64 = 30 * 24 * 3600 * 1_000_000;
+/// A token's lifetime. It counts from when the token was issued or its user was last online, whichever is later.
+pub const TOKEN_VALID: Duration = days(30);
 
 /// Maximum length of a token in bytes. The longest real token, whose user name has 32 four-byte characters,
 /// is about 520 bytes long.
@@ -182,7 +184,7 @@ impl Tokens {
             bad_token("this token belongs to another chat, or is no longer valid: sign in again")
         })?;
         let used_at = last_seen(&user.uid).map_or(user.issued_at, |at| at.max(user.issued_at));
-        if now.0.saturating_sub(used_at.0) > TOKEN_VALID_US {
+        if now.since(used_at) > TOKEN_VALID {
             return Err(bad_token(
                 "the token has expired, because it was not used for 30 days: sign in again",
             ));

@@ -30,10 +30,10 @@ impl LoadHistory {
         let earlier = before(CPU_SECONDS);
         let minute_ago = before(60);
         let used_ms = last.cpu_ms.saturating_sub(earlier.cpu_ms) as f64;
-        let passed_us = now.0 - earlier.at.0;
-        let is_measured = self.samples.len() > CPU_SECONDS && passed_us > 0;
+        let passed = now.since(earlier.at);
+        let is_measured = self.samples.len() > CPU_SECONDS && !passed.is_zero();
         let load = RecentLoad {
-            cpu_percent: is_measured.then(|| used_ms * 1e5 / passed_us as f64),
+            cpu_percent: is_measured.then(|| used_ms * 1e5 / passed.as_micros() as f64),
             throttled: last.throttled - minute_ago.throttled,
             faults: last.faults - minute_ago.faults,
         };

@@ -107,8 +107,8 @@ impl HealthWatch {
             ..Record::default()
         });
         record.has_crashed = std::mem::replace(&mut record.is_running, true);
-        record.roster.begin(now, self.minute_us());
-        record.notices.begin(now, self.minute_us());
+        record.roster.begin(now, self.minute());
+        record.notices.begin(now, self.minute());
         *lock(&self.record) = record;
         self.options.get_or_init(|| options);
         self.started.get_or_init(|| now);
@@ -125,10 +125,6 @@ impl HealthWatch {
     /// Returns the length of [`ALARM_MINUTE`] on this node.
     pub(crate) fn minute(&self) -> Duration {
         *self.minute.get_or_init(|| ALARM_MINUTE.get())
-    }
-
-    pub(crate) fn minute_us(&self) -> i64 {
-        self.minute().as_micros() as i64
     }
 
     /// Returns the time for which one node may notify the owners, before the next one tries.

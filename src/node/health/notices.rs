@@ -12,13 +12,13 @@ use serde::{Deserialize, Serialize};
 
 /// For how many minutes an alarm must be gone before its end is told: the first time, and after each return. So a
 /// flapping alarm causes five messages at most until it has been gone for hours.
-const CALM_MINUTES: [i64; 3] = [1, 15, 240];
+const CALM_MINUTES: [u32; 3] = [1, 15, 240];
 
 /// An alarm that begins within this many minutes after its end has returned.
-const RETURN_MINUTES: i64 = 24 * 60;
+const RETURN_MINUTES: u32 = 24 * 60;
 
 /// An alarm with pauses shorter than this many minutes lasts through them.
-const PAUSE_MINUTES: i64 = 2;
+const PAUSE_MINUTES: u32 = 2;
 
 /// Maximum troubles that are remembered.
 const TOLD_MAX: usize = 128;
@@ -40,7 +40,7 @@ pub(crate) struct Notices {
     #[serde(skip)]
     looked_at: Ts,
     #[serde(skip)]
-    minute_us: i64,
+    minute: Duration,
     #[serde(skip)]
     is_changed: bool,
 }
@@ -48,14 +48,14 @@ pub(crate) struct Notices {
 #[derive(Clone, Copy)]
 struct Episode {
     /// How long the alarm was there, without its pauses.
-    lasted_us: i64,
+    lasted: Duration,
     seen_at: Ts,
 }
 
 impl Notices {
-    pub(super) fn begin(&mut self, now: Ts, minute_us: i64) {
+    pub(super) fn begin(&mut self, now: Ts, minute: Duration) {
         self.looked_at = now;
-        self.minute_us = minute_us;
+        self.minute = minute;
     }
 
     /// Call this every second. Returns the message that is due, which [`Notices::merge`] then records. `delay` is
@@ -67,24 +67,21 @@ impl Notices {
             alarms.entry(alarm.key()).or_insert(alarm);
         }
         self.follow(&alarms, health);
-        let wait_us = delay?.as_micros() as i64;
+        let delay = delay?;
         // The share of its wait that each has behind it. One message takes along all that are half way there, such as
         // the node and the bridge of one machine.
         let mut notice = Notice::default();
         let mut is_due = false;
-        let mut takes = |passed_us: i64, needed_us: i64| {
-            is_due |= passed_us >= needed_us + wait_us;
-            passed_us >= needed_us / 2
+        let mut takes = |passed: Duration, needed: Duration| {
+            is_due |= passed >= needed + delay;
+            passed >= needed / 2
         };
         // A node that is cut off knows nothing about the others, and must not call them down.
         let is_cut_off = alarms.keys().any(|(kind, _)| *kind == AlarmKind::Isolated);
         for (key, alarm) in &alarms {
             let is_guess =
                 is_cut_off && matches!(key.0, AlarmKind::NodeDown | AlarmKind::BridgeDown);
-            if !is_guess
-                && !self.is_open(key)
-                && takes(self.episodes[key].lasted_us, self.minute_us)
-            {
+            if !is_guess && !self.is_open(key) && takes(self.episodes[key].lasted, self.minute) {
                 notice
                     .begun
                     .push(((*alarm).clone(), self.beginning(alarm, now)));
@@ -93,7 +90,7 @@ impl Notices {
         for told in self.told.iter().filter(|told| !told.is_over) {
             let seen_at = self.episodes[&told.key].seen_at;
             let minutes = CALM_MINUTES[(told.returns as usize).min(CALM_MINUTES.len() - 1)];
-            if takes(now.0 - seen_at.0, minutes * self.minute_us) {
+            if takes(now.since(seen_at), minutes * self.minute) {
                 let told_at = next_time(told, now);
                 let is_over = true;
                 notice.ended.push((
@@ -143,16 +140,16 @@ impl Notices {
     fn follow(&mut self, alarms: &BTreeMap<AlarmKey, &Alarm>, health: &Health) {
         let now = health.time;
         // A jump of the clock, or a suspend, is no time in which an alarm has lasted.
-        let passed_us = (now.0 - self.looked_at.0).clamp(0, 5_000_000);
+        let passed = now.since(self.looked_at).min(Duration::from_secs(5));
         self.looked_at = now;
         let fresh = Episode {
-            lasted_us: 0,
+            lasted: Duration::ZERO,
             seen_at: now,
         };
         for key in alarms.keys() {
             let episode = self.episodes.entry(key.clone());
             let more = |episode: &mut Episode| {
-                episode.lasted_us += passed_us;
+                episode.lasted += passed;
                 episode.seen_at = now;
             };
             episode.and_modify(more).or_insert(fresh);
@@ -165,11 +162,13 @@ impl Notices {
             }
         }
         let mut episodes = std::mem::take(&mut self.episodes);
-        let pause_us = PAUSE_MINUTES * self.minute_us;
-        episodes.retain(|key, episode| self.is_open(key) || now.0 - episode.seen_at.0 < pause_us);
+        let pause = PAUSE_MINUTES * self.minute;
+        episodes.retain(|key, episode| self.is_open(key) || now.since(episode.seen_at) < pause);
         for (key, episode) in &mut episodes {
             // A return has to last as long as the first time.
-            episode.lasted_us *= i64::from(!self.is_open(key));
+            if self.is_open(key) {
+                episode.lasted = Duration::ZERO;
+            }
         }
         self.episodes = episodes;
     }
@@ -195,7 +194,7 @@ impl Notices {
     }
 
     fn is_long_ago(&self, at: Ts) -> bool {
-        self.looked_at.0 - at.0 > RETURN_MINUTES * self.minute_us
+        self.looked_at.since(at) > RETURN_MINUTES * self.minute
     }
 }
 
@@ -220,7 +219,7 @@ fn is_unheard(name: &str, health: &Health) -> bool {
 
 /// Returns a time that wins against `before`, even if the clock was set back.
 fn next_time(before: &ToldAlarm, now: Ts) -> Ts {
-    now.max(Ts(before.told_at.0 + 1))
+    now.max(before.told_at.just_after())
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@
 //! should not bring back an old list of machines.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use chat_protocol::Ts;
 use chat_protocol::health::{Absence, Forgotten, Member, Presence, Role};
@@ -17,13 +18,13 @@ const ENTRIES_MAX: usize = 512;
 const FORGOTTEN_MAX: usize = 128;
 
 /// A bridge on another host takes the place of a lost one only within this many minutes.
-const SUCCESSOR_MINUTES: i64 = 60;
+const SUCCESSOR_MINUTES: u32 = 60;
 
 /// A further bridge that is shut down within this many minutes after its first start was a trial.
-const TRIAL_MINUTES: i64 = 10;
+const TRIAL_MINUTES: u32 = 10;
 
-/// Two nodes may notice the same loss this many microseconds apart.
-const NOTICE_SPREAD_US: i64 = 10_000_000;
+/// Two nodes may notice the same loss this far apart.
+const NOTICE_SPREAD: Duration = Duration::from_secs(10);
 
 /// All that a node knows about the others at one moment.
 #[derive(Default)]
@@ -49,7 +50,7 @@ pub(crate) struct Roster {
     #[serde(skip)]
     started: Ts,
     #[serde(skip)]
-    minute_us: i64,
+    minute: Duration,
     #[serde(skip)]
     own_host: String,
     #[serde(skip)]
@@ -81,9 +82,9 @@ fn without_own_process<S: Serializer>(entries: &[Entry], to: S) -> Result<S::Ok,
 
 impl Roster {
     /// Call this once, after the list was read.
-    pub(super) fn begin(&mut self, now: Ts, minute_us: i64) {
+    pub(super) fn begin(&mut self, now: Ts, minute: Duration) {
         self.started = now;
-        self.minute_us = minute_us;
+        self.minute = minute;
         self.is_changed = true;
         for entry in &mut self.entries {
             entry.is_awaited = entry.member.absence.is_none();
@@ -233,14 +234,14 @@ impl Roster {
         let node = self.find(Role::Node, &member.node).filter(|_| is_bridge);
         let node = node.and_then(|at| self.entries[at].member.absence);
         let stopped_with_node = node.is_some_and(|node| {
-            node.is_planned && (node.since.0 - absence.since.0).abs() < NOTICE_SPREAD_US
+            node.is_planned && node.since.abs_diff(absence.since) < NOTICE_SPREAD
         });
         let is_planned = absence.is_planned || stopped_with_node;
         // A bridge needs a few seconds to move to another node. Nodes link at once.
-        let linking_us = self.minute_us / if is_bridge { 4 } else { 12 };
-        let is_starting = (entry.is_awaited || is_planned) && now.0 < self.started.0 + linking_us;
-        let is_moving = is_bridge && (self.hides_bridges || now.0 < absence.since.0 + linking_us);
-        if is_planned && now.0 < absence.since.0 + self.grace_us() {
+        let linking = self.minute / if is_bridge { 4 } else { 12 };
+        let is_starting = (entry.is_awaited || is_planned) && now < self.started + linking;
+        let is_moving = is_bridge && (self.hides_bridges || now < absence.since + linking);
+        if is_planned && now < absence.since + self.grace() {
             Presence::Stopped
         } else if is_starting || is_moving {
             Presence::Awaited
@@ -266,8 +267,8 @@ impl Roster {
     }
 
     /// How long a planned stop may last without an alarm.
-    fn grace_us(&self) -> i64 {
-        2 * self.minute_us
+    fn grace(&self) -> Duration {
+        2 * self.minute
     }
 
     fn mark_up(&mut self, seen: &Member, own_process: Option<u64>, now: Ts) {
@@ -315,7 +316,7 @@ impl Roster {
         };
         let entry = &mut self.entries[at];
         // An absence that began before this node last saw it is over.
-        let is_current = theirs.since.0 + NOTICE_SPREAD_US >= entry.member.seen_at.0;
+        let is_current = theirs.since + NOTICE_SPREAD >= entry.member.seen_at;
         let Some(own) = entry.member.absence.as_mut().filter(|_| is_current) else {
             return;
         };
@@ -346,12 +347,12 @@ impl Roster {
         };
         let was_trial = |entry: &&Entry| {
             let stop = entry.member.absence.filter(|absence| absence.is_planned);
-            let ran_us = stop
+            let ran = stop
                 .zip(entry.appeared)
-                .map(|(stop, start)| stop.since.0 - start.0);
+                .map(|(stop, start)| stop.since.since(start));
             let is_older =
                 |other: &Entry| other.member.absence.is_none() && other.appeared < entry.appeared;
-            ran_us.is_some_and(|ran_us| ran_us < TRIAL_MINUTES * self.minute_us)
+            ran.is_some_and(|ran| ran < TRIAL_MINUTES * self.minute)
                 && entry.member.own_origin.is_none()
                 && bridges().any(is_older)
         };
@@ -375,18 +376,19 @@ impl Roster {
             return false;
         }
         if new.role == Role::Node {
-            let came_after = absence.since.0 <= appeared.0 + NOTICE_SPREAD_US;
+            let came_after = absence.since <= appeared + NOTICE_SPREAD;
             return came_after && new.folder.is_some() && new.folder == old.folder;
         }
         if new.host == old.host {
             return absence.since <= appeared;
         }
-        let follows =
-            (0..SUCCESSOR_MINUTES * self.minute_us).contains(&(appeared.0 - absence.since.0));
+        let follows = absence
+            .since
+            .is_within_last(SUCCESSOR_MINUTES * self.minute, appeared);
         // A rolling update starts the new container before it stops the old one.
         let overlaps = absence.is_planned
             && new.started > old.started
-            && absence.since.0 <= new.started.0 + self.grace_us();
+            && absence.since <= new.started + self.grace();
         let is_machine = |host: &str| {
             let mut members = self.entries.iter().map(|entry| &entry.member);
             host == self.own_host

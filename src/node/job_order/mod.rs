@@ -81,7 +81,7 @@ impl JobOrder {
             nodes: Candidates::from([(own.to_owned(), Candidate::FIT)]),
             settle,
             changed_at: now,
-            settled: after(now, settle),
+            settled: now + settle,
             unsettled_since: now,
         }
     }
@@ -97,13 +97,13 @@ impl JobOrder {
             let stores = |all: &Candidates| all.get(name).map(|candidate| candidate.stores);
             stores(&nodes) > stores(&self.nodes)
         };
-        if now > after(self.changed_at, CALM) {
+        if now > self.changed_at + CALM {
             self.unsettled_since = now;
         }
         if has_returned(&self.own) || is_clock_set_back {
             self.wake_up(now);
         } else if nodes.keys().any(has_returned) {
-            self.settled = after(now, self.settle);
+            self.settled = now + self.settle;
         }
         self.nodes = nodes;
         self.changed_at = now;
@@ -115,7 +115,7 @@ impl JobOrder {
     pub(crate) fn wake_up(&mut self, now: Ts) {
         self.unsettled_since = now;
         self.changed_at = now;
-        self.settled = after(now, self.settle);
+        self.settled = now + self.settle;
     }
 
     /// Returns whether the nodes have been the same since that time, so that no news of a later event can be missing.
@@ -126,10 +126,7 @@ impl JobOrder {
     /// Returns when the first node's turn begins, for work that is due at this time.
     pub(crate) fn first_turn(&self, due: Ts, length: Duration) -> Ts {
         let patience = length.max(self.settle) * UNSETTLED_TURNS_MAX;
-        due.max(
-            self.settled
-                .min(after(due.max(self.unsettled_since), patience)),
-        )
+        due.max(self.settled.min(due.max(self.unsettled_since) + patience))
     }
 
     /// Each turn has this length. Returns `None` if the work is left to fitter nodes.
@@ -152,7 +149,7 @@ impl JobOrder {
     /// Returns whether this node's turn has come, in the order of the names.
     pub(crate) fn has_turn(&self, due: Ts, length: Duration, now: Ts) -> bool {
         let turns = self.turns(Order::ByName, length);
-        turns.is_some_and(|turns| after(self.first_turn(due, length), turns.delay) <= now)
+        turns.is_some_and(|turns| self.first_turn(due, length) + turns.delay <= now)
     }
 
     /// Returns whether this node is the first that can do the job. A node without reports does not stand in for an
@@ -200,17 +197,14 @@ impl Turns {
     /// Returns when this node's next turn begins. After a failure, the node keeps its place in a later cycle, so that it
     /// does not act in another node's turn.
     pub(crate) fn next(self, first_turn: Ts, not_before: Ts) -> Ts {
-        let own = after(first_turn, self.delay);
+        let own = first_turn + self.delay;
         match self.cycle {
             Some(cycle) if own < not_before => {
-                let late_us = not_before.0.abs_diff(own.0);
-                Ts(own.0 + late_us.next_multiple_of((cycle.as_micros() as u64).max(1)) as i64)
+                let late_us = not_before.since(own).as_micros();
+                let skipped_us = late_us.next_multiple_of(cycle.as_micros().max(1));
+                own + Duration::from_micros(skipped_us as u64)
             }
             _ => own.max(not_before),
         }
     }
-}
-
-pub(crate) fn after(time: Ts, wait: Duration) -> Ts {
-    Ts(time.0.saturating_add(wait.as_micros() as i64))
 }

@@ -3,6 +3,7 @@
 
 use std::collections::HashMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_protocol::{RoomKey, RoomName, VersionVector};
 
@@ -155,8 +156,8 @@ impl ChannelBatch<'_> {
     }
 }
 
-/// The statistics of the busiest rooms ignore messages that are older than this many microseconds.
-const RECENT_US: i64 = 60_000_000;
+/// The statistics of the busiest rooms ignore messages that are older than this.
+const RECENT_FOR: Duration = Duration::from_mins(1);
 
 fn count_events(shared: &Shared, batch: &[Committed]) {
     let metrics = &shared.metrics;
@@ -184,7 +185,7 @@ fn count_events(shared: &Shared, batch: &[Committed]) {
     // The list of busy rooms leaves out messages older than a minute, which the node has fetched late from a peer. It
     // also leaves out private rooms, because administrators can see the list.
     let recent = messages.filter_map(|(room, _, ts)| match room {
-        RoomKey::Room(name) if now.0 - ts.0 < RECENT_US => Some(name),
+        RoomKey::Room(name) if now.since(ts) < RECENT_FOR => Some(name),
         RoomKey::Room(_) | RoomKey::Direct(..) => None,
     });
     let recent: Vec<&RoomName> = shared.accounts.read(|accounts| {

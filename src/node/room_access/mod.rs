@@ -319,7 +319,7 @@ impl RoomAccess<'_> {
         let Some(until) = until else {
             return Ok(());
         };
-        let left_ms = (until.0 - now.0) / 1000;
+        let left_ms = until.since(now).as_millis();
         let minutes = left_ms / 60_000 + 1;
         let message =
             format!("you are silenced for {minutes} more minutes: you can read, but not write");

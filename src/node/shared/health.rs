@@ -239,7 +239,7 @@ impl Shared {
         let info = |node: Member| NodeInfo {
             down_s: node
                 .absence
-                .map(|absence| (now.0 - absence.since.0).max(0) as u64 / 1_000_000),
+                .map(|absence| now.since(absence.since).as_secs()),
             name: node.name,
             address: node.address,
             up: false,

@@ -27,6 +27,7 @@ use chat_common::spawn::SpawnBoxed;
 use chat_common::starttls::ClusterKey;
 use chat_protocol::presence::UserRecord;
 use chat_protocol::public_url::PublicUrl;
+use chat_protocol::time::SteadyTime;
 use chat_protocol::{RoomKey, RoomName, ServerFrame, Ts, Uid, VersionVector};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
@@ -172,7 +173,7 @@ impl Shared {
     }
 
     /// Returns a monotonic time. Use it for durations on this node.
-    pub fn steady(&self) -> Ts {
+    pub fn steady(&self) -> SteadyTime {
         self.clock.steady()
     }
 

@@ -11,15 +11,12 @@ use super::catching_up::EarlierChat;
 use crate::features::files::FileSettings;
 use crate::features::notifications::NotifyOptions;
 use crate::health::HealthOptions;
-use crate::online::presence::NODE_SILENT_US_MAX;
+use crate::online::presence::NODE_SILENT_MAX;
 
 const HELLO: Timer = Timer("hello", Duration::from_secs(30));
 const TEXT_HELLO: Timer = Timer("text-hello", Duration::from_secs(120));
 const VANISHED: Timer = Timer("vanished", VANISHED_AFTER);
-const NODE_SILENT: Timer = Timer(
-    "node-silent",
-    Duration::from_micros(NODE_SILENT_US_MAX.unsigned_abs()),
-);
+const NODE_SILENT: Timer = Timer("node-silent", NODE_SILENT_MAX);
 const UNUSED_ROOM: Timer = Timer("unused-room", Duration::from_secs(3600));
 
 /// The optional settings of a node, beside its [`Config`](crate::Config). Begin with `Tuning::default()`, because new

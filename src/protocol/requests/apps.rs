@@ -8,7 +8,7 @@ use crate::server::Message;
 use crate::{Origin, Seq, Ts, Uid};
 
 /// An app that comes back gets the events of this many minutes.
-pub const APP_REPLAY_MINUTES: i64 = 10;
+pub const APP_REPLAY_MINUTES: u32 = 10;
 
 /// Maximum deliveries of one `app_turn`, so that it fits into a line.
 pub const REPORTED_DELIVERIES_MAX: usize = 200;

@@ -1,11 +1,12 @@
 //! Tests apps. An app is an account that a member creates for scripts; the scripts sign in with the app's token.
 
+use chat_protocol::time::DAY;
 use serde_json::{Value, json};
 
 use crate::support::TestNode;
 use crate::support::cluster::{linked_pair, wait_until};
 use crate::support::people::{
-    DAY_US, PASSWORD, accepted, at_shell, data, node_in_the_past, ranked, sign_in,
+    PASSWORD, accepted, at_shell, data, node_in_the_past, ranked, sign_in,
 };
 use crate::support::web::{Browser, bridge_to};
 
@@ -70,7 +71,7 @@ async fn an_app_that_only_sends_reads_nothing_after_its_bridge_changed_nodes() {
 
 #[tokio::test]
 async fn an_app_that_was_not_used_for_31_days_is_still_listed() {
-    let node = node_in_the_past(31 * DAY_US).await;
+    let node = node_in_the_past(31 * DAY).await;
     let app = json!({"type": "app", "name": "yearly", "rooms": ["lobby"]});
     node.user_in("alice", "lobby").await;
     let token = at_shell(data(&node), app).await["token"].clone();
@@ -88,7 +89,7 @@ async fn an_app_that_was_not_used_for_31_days_is_still_listed() {
 
 #[tokio::test]
 async fn an_app_is_listed_with_the_time_of_its_last_message() {
-    let node = node_in_the_past(DAY_US).await;
+    let node = node_in_the_past(DAY).await;
     let app = json!({"type": "app", "name": "cron", "rooms": ["lobby"]});
     node.user_in("alice", "lobby").await;
     let token = at_shell(data(&node), app).await["token"].clone();

@@ -5,13 +5,14 @@ use std::time::Duration;
 use chat_common::timers::Timers;
 use chat_node::config::PeerPort;
 use chat_node::{Node, Tuning};
+use chat_protocol::time::{DAY, HOUR, micros};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::paging::urgent::{next_page, states};
 use crate::support::cluster::{history, wait_until};
 use crate::support::notifications::{add_topic, notify};
-use crate::support::people::{DAY_US, PASSWORD, accepted, at_shell, sign_in};
+use crate::support::people::{PASSWORD, accepted, at_shell, sign_in};
 use crate::support::programs::{Workspace, path_str};
 use crate::support::push_service::Service;
 use crate::support::{Client, config, texts};
@@ -129,7 +130,7 @@ async fn texts_in_ops(client: &mut Client) -> Vec<String> {
 
 #[tokio::test]
 async fn mentions_and_pages_arrive_after_a_step_in_either_direction() {
-    for error_us in [-DAY_US, DAY_US] {
+    for error_us in [-micros(DAY), micros(DAY)] {
         let machine = Machine::start("n1", error_us, &[]).await;
         let service = Service::start().await;
         let mut ann = machine.member("ann").await;
@@ -157,7 +158,7 @@ async fn mentions_and_pages_arrive_after_a_step_in_either_direction() {
 #[tokio::test]
 async fn after_a_start_a_day_ahead_an_alarm_explains_the_dates_until_the_operator_trusts_the_clock()
 {
-    let machine = Machine::start("n1", DAY_US, &[]).await;
+    let machine = Machine::start("n1", micros(DAY), &[]).await;
     let service = Service::start().await;
     let mut bob = machine.member("bob").await;
     bob.say("ops", "tomorrow").await;
@@ -196,7 +197,7 @@ async fn days_later_a_page_still_rings_and_it_is_resolved_a_day_after_its_acknow
     add_topic(&mut ann, &service.url("ann")).await;
     let id = page(&mut bob, "@ann the shop is down").await;
 
-    let machine = machine.restart(3 * DAY_US, false).await;
+    let machine = machine.restart(micros(3 * DAY), false).await;
     let later = Service::start().await;
     let mut ann = machine.client(token.clone()).await;
     add_topic(&mut ann, &later.url("ann")).await;
@@ -205,7 +206,7 @@ async fn days_later_a_page_still_rings_and_it_is_resolved_a_day_after_its_acknow
     accepted(&mut ann, json!({"type": "acknowledge", "id": id})).await;
     assert_eq!(states(&mut ann).await, ["acknowledged"]);
 
-    let machine = machine.restart(4 * DAY_US + DAY_US / 24, false).await;
+    let machine = machine.restart(micros(4 * DAY + HOUR), false).await;
     let mut ann = machine.client(token).await;
     wait_until("the page is resolved", async || {
         states(&mut ann).await == ["resolved"]
@@ -229,16 +230,16 @@ async fn a_step_of_over_a_week_deletes_nothing_even_after_a_restart_until_the_op
     away.say("ops", "still needed").await;
     // After the restart, the node no longer counts bob as online.
     let machine = machine.restart(0, false).await;
-    set_clocks(&[&machine], 40 * DAY_US).await;
+    set_clocks(&[&machine], micros(40 * DAY)).await;
     machine.wait_for_alarm("chat machine confirm-time").await;
     machine
         .shell(json!({"type": "retention", "room": "ops", "days": 7, "now": true}))
         .await;
     assert_eq!(token_answer(&machine, &away).await["code"], "unavailable");
 
-    let machine = machine.restart(40 * DAY_US, false).await;
+    let machine = machine.restart(micros(40 * DAY), false).await;
     // A second node on the machine is no witness.
-    let beside = Machine::start("n2", 40 * DAY_US, &[&machine]).await;
+    let beside = Machine::start("n2", micros(40 * DAY), &[&machine]).await;
     machine.wait_for_alarm("chat machine confirm-time").await;
     let mut cleo = machine.client(json!({"name": "cleo"})).await;
     assert_eq!(texts_in_ops(&mut cleo).await, ["still needed"]);
@@ -261,14 +262,14 @@ async fn an_end_date_ends_access_during_the_pause_and_the_corrected_clock_gives_
         .shell(json!({"type": "rank", "user": "olga", "rank": "owner"}))
         .await;
     let mut vera = machine.member("vera").await;
-    let until = machine.node.shared().now().0 + DAY_US;
+    let until = machine.node.shared().now() + DAY;
     machine
         .shell(json!({"type": "access", "access": "closed"}))
         .await;
     machine
         .shell(json!({"type": "set_external", "user": "vera", "on": true, "until": until}))
         .await;
-    set_clocks(&[&machine], 2 * DAY_US).await;
+    set_clocks(&[&machine], micros(2 * DAY)).await;
     wait_until("her access ends", async || {
         token_answer(&machine, &vera).await["code"] == "forbidden"
     })
@@ -287,7 +288,7 @@ async fn an_end_date_ends_access_during_the_pause_and_the_corrected_clock_gives_
 
 #[tokio::test]
 async fn two_nodes_that_disagree_keep_their_clocks_and_the_order_of_a_conversation() {
-    for error_us in [-DAY_US, DAY_US] {
+    for error_us in [-micros(DAY), micros(DAY)] {
         let one = Machine::start("n1", 0, &[]).await;
         let two = Machine::start("n2", error_us, &[&one]).await;
         for machine in [&one, &two] {
@@ -331,7 +332,7 @@ async fn two_nodes_that_disagree_keep_their_clocks_and_the_order_of_a_conversati
 async fn a_device_from_the_future_is_signed_out_with_the_others() {
     let machine = Machine::start("n1", 0, &[]).await;
     let mut ann = machine.member("ann").await;
-    set_clocks(&[&machine], DAY_US).await;
+    set_clocks(&[&machine], micros(DAY)).await;
     let other = machine
         .client(json!({"name": "ann", "password": PASSWORD}))
         .await;
@@ -349,8 +350,8 @@ async fn a_device_from_the_future_is_signed_out_with_the_others() {
 
 #[tokio::test]
 async fn two_nodes_that_are_set_back_keep_a_conversation_in_order() {
-    let one = Machine::start("n1", DAY_US, &[]).await;
-    let two = Machine::start("n2", DAY_US, &[&one]).await;
+    let one = Machine::start("n1", micros(DAY), &[]).await;
+    let two = Machine::start("n2", micros(DAY), &[&one]).await;
     let mut people = [
         one.client(json!({"name": "ann"})).await,
         two.client(json!({"name": "bob"})).await,
@@ -371,7 +372,7 @@ async fn two_nodes_that_are_set_back_keep_a_conversation_in_order() {
 async fn of_three_clocks_the_alarm_names_only_the_wrong_one_and_ends_with_its_correction() {
     let one = Machine::start("n1", 0, &[]).await;
     let two = Machine::start("n2", 0, &[&one]).await;
-    let three = Machine::start("n3", -DAY_US, &[&one, &two]).await;
+    let three = Machine::start("n3", -micros(DAY), &[&one, &two]).await;
     wait_until("the alarms name n3", async || {
         let alarms = three.alarms().await;
         !alarms.is_empty() && alarms.iter().all(|it| it["subject"] == "n3")

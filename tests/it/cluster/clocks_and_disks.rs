@@ -7,6 +7,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use chat_node::config::PeerPort;
 use chat_node::{Node, Tuning};
+use chat_protocol::time::{HOUR, micros};
 use serde_json::json;
 use tempfile::TempDir;
 
@@ -14,8 +15,6 @@ use crate::command_line::doctor;
 use crate::support::cluster::wait_until;
 use crate::support::programs::{Workspace, path_str};
 use crate::support::{AWAITING_COPIES, Client, config, start_with_timers, test_secret, texts};
-
-const HOUR_US: i64 = 3_600_000_000;
 
 /// The name, data folder and tuning of a node, which are kept across the node's restarts.
 struct Machine {
@@ -187,12 +186,12 @@ async fn check_wrong_clock(error_us: i64) {
 
 #[tokio::test]
 async fn a_clock_an_hour_behind_affects_neither_message_times_nor_message_order() {
-    check_wrong_clock(-HOUR_US).await;
+    check_wrong_clock(-micros(HOUR)).await;
 }
 
 #[tokio::test]
 async fn a_clock_a_day_ahead_affects_neither_message_times_nor_message_order() {
-    check_wrong_clock(24 * HOUR_US).await;
+    check_wrong_clock(micros(24 * HOUR)).await;
 }
 
 /// Boots n1, and sends a message. Returns by how many hours its date is ahead, and whether an alarm says so.
@@ -214,7 +213,8 @@ async fn hours_ahead_after_boot(space: &Workspace, options: &[&str]) -> (i64, bo
     let stats = client.request(json!({"type": "stats"})).await;
     node.stop();
     let has_alarm = stats.to_string().contains("is now behind");
-    ((date - now_us() + HOUR_US / 2) / HOUR_US, has_alarm)
+    let hours_ahead = (date - now_us() + micros(HOUR / 2)) / micros(HOUR);
+    (hours_ahead, has_alarm)
 }
 
 #[tokio::test]
@@ -224,7 +224,7 @@ async fn boots_date_nothing_before_the_nodes_recorded_time_until_the_operator_tr
     let file = space.path("n1/health.json");
     let mut record: serde_json::Value =
         serde_json::from_slice(&std::fs::read(&file).unwrap()).unwrap();
-    record["clock"]["time"] = json!(now_us() + 9600 * HOUR_US);
+    record["clock"]["time"] = json!(now_us() + micros(9600 * HOUR));
     std::fs::write(file, record.to_string()).unwrap();
     for (options, expected) in [
         (&[][..], (9600, true)),

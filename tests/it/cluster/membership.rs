@@ -4,6 +4,7 @@ use chat_node::Tuning;
 use chat_node::cluster::mesh::FILE_NAME;
 use chat_node::config::{Config, PeerPort};
 use chat_protocol::health::Alarm;
+use chat_protocol::time::{HOUR, micros};
 use serde_json::json;
 
 use crate::support::cluster::{
@@ -126,14 +127,13 @@ async fn a_node_starts_although_its_file_of_known_addresses_is_damaged() {
 
 #[tokio::test]
 async fn a_node_whose_clock_is_a_day_wrong_can_join_the_cluster() {
-    const HOUR_US: i64 = 3_600_000_000;
     let one = ClusterNode::start("n1", &[]).await;
     let wrong = |error_us| Tuning {
         clock_error_us: error_us,
         ..Tuning::default()
     };
-    let two = ClusterNode::start_with_tuning("n2", &[&one], wrong(24 * HOUR_US)).await;
-    let three = ClusterNode::start_with_tuning("n3", &[&one], wrong(-HOUR_US)).await;
+    let two = ClusterNode::start_with_tuning("n2", &[&one], wrong(micros(24 * HOUR))).await;
+    let three = ClusterNode::start_with_tuning("n3", &[&one], wrong(-micros(HOUR))).await;
     wait_linked(&[&one, &two, &three]).await;
     wait_until("the clocks are alarming", async || {
         let alarms = one.node.shared().replicator().alarms();

@@ -10,10 +10,11 @@ use chat_node::{Config, Node, Tuning};
 use chat_protocol::VersionVector;
 use chat_protocol::presence::PresenceChanges;
 use chat_protocol::stats::NodeInfo;
+use chat_protocol::time::DAY;
 use serde_json::{Value, json};
 
 use crate::support::cluster::wait_until;
-use crate::support::people::{DAY_US, at_shell, data, node_in_the_past};
+use crate::support::people::{at_shell, data, node_in_the_past};
 use crate::support::programs::{ProgramOutput, RunningProgram, Workspace, path_str};
 use crate::support::{self, Client, reusable_address, texts};
 
@@ -167,7 +168,7 @@ async fn a_new_node_that_reaches_nobody_says_why_and_begins_a_chat_only_when_tol
 
 /// Restores a backup of n1 as the node n2. It has a limit of one day, and a message of three days ago.
 async fn restore_with_an_expired_message() -> (tempfile::TempDir, Config) {
-    let one = node_in_the_past(3 * DAY_US).await;
+    let one = node_in_the_past(3 * DAY).await;
     one.user_in("alice", "ops")
         .await
         .say("ops", "the minutes")

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use chat_node::Node;
 use chat_node::store::Clock;
 use chat_protocol::limits::SINCE_ORIGINS_MAX;
+use chat_protocol::time::{DAY, micros};
 use chat_protocol::{Event, RoomKey, RoomName, Uid};
 use serde_json::{Value, json};
 
@@ -12,7 +13,6 @@ use crate::support::cluster::{ClusterNode, linked_pair, wait_until};
 use crate::support::web::{Browser, bridge_to};
 use crate::support::{Client, TestNode, texts};
 
-const DAY_US: i64 = 24 * 3600 * 1_000_000;
 const NODES: i64 = 32;
 const DAYS: i64 = 40;
 
@@ -42,7 +42,7 @@ async fn store(node: &Node, events: Vec<Arc<Event>>) {
 }
 
 fn days_ago(node: &Node, days: i64) -> i64 {
-    node.shared().clock.now().0 - days * DAY_US
+    node.shared().clock.now().0 - days * micros(DAY)
 }
 
 /// Stores a log for each node and day. Each has a message in the lobby; those of one node have one in `quiet` too.

@@ -2,13 +2,14 @@
 
 use std::time::{Duration, SystemTime};
 
+use chat_protocol::time::DAY;
 use image::ImageFormat;
 use serde_json::json;
 
 use super::{at_node, image, stored_in};
 use crate::support::TestNode;
 use crate::support::cluster::{linked_pair, wait_until};
-use crate::support::people::{DAY_US, accepted, at_shell, data, node_in_the_past};
+use crate::support::people::{accepted, at_shell, data, node_in_the_past};
 
 #[tokio::test]
 async fn a_deleted_file_and_its_preview_leave_a_node_that_was_down() {
@@ -70,7 +71,7 @@ async fn the_files_of_an_erased_person_go() {
 
 #[tokio::test]
 async fn a_file_expires_with_its_message() {
-    let node = node_in_the_past(10 * DAY_US).await;
+    let node = node_in_the_past(10 * DAY).await;
     let mut ann = node.user_in("ann", "ops").await;
     at_node::post(node.node.listen, &mut ann, "ops", "old", b"old").await;
     let node = node.restart().await;

@@ -2,12 +2,11 @@
 
 use std::path::Path;
 
+use chat_protocol::time::DAY;
 use serde_json::{Value, json};
 
 use crate::support::cluster::{ClusterNode, cut_link, history, linked_pair, wait_until};
-use crate::support::people::{
-    DAY_US, accepted, at_shell, data, mend, node_in_the_past, promote, ranked,
-};
+use crate::support::people::{accepted, at_shell, data, mend, node_in_the_past, promote, ranked};
 use crate::support::programs::{ProgramOutput, Workspace, path_str};
 use crate::support::{Client, TestNode, texts};
 
@@ -89,7 +88,7 @@ async fn a_pasted_password_leaves_both_nodes_their_search_and_later_backups() {
 
 #[tokio::test]
 async fn expired_messages_leave_the_files_and_open_clients_are_told() {
-    let node = node_in_the_past(10 * DAY_US).await;
+    let node = node_in_the_past(10 * DAY).await;
     let old = node
         .user_in("alice", "ops")
         .await

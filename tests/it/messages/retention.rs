@@ -1,13 +1,14 @@
 //! Tests the limits on how long messages are kept: who sets them, who is told, and what is deleted where.
 
 use chat_node::Tuning;
+use chat_protocol::time::{DAY, micros};
 use serde_json::{Value, json};
 
 use crate::support::cluster::{
     ClusterNode, cut_link, history, linked_pair, wait_linked, wait_until,
 };
 use crate::support::people::{
-    DAY_US, LEADS, accepted, at_shell, data, mend, node_in_the_past, promote, ranked, room_with,
+    LEADS, accepted, at_shell, data, mend, node_in_the_past, promote, ranked, room_with,
 };
 use crate::support::programs::{Workspace, path_str};
 use crate::support::{Client, TestNode, texts};
@@ -22,7 +23,7 @@ fn retain(room: &str, days: u32) -> Value {
 
 /// Starts a node on which Alice wrote "old news" in the rooms `ops` and `lobby` ten days ago.
 async fn node_with_old_news(then: impl AsyncFnOnce(&TestNode)) -> TestNode {
-    let node = node_in_the_past(10 * DAY_US).await;
+    let node = node_in_the_past(10 * DAY).await;
     let mut alice = node.user_in("alice", "ops").await;
     alice.join("lobby").await;
     for room in ["ops", "lobby"] {
@@ -161,7 +162,7 @@ async fn owners_set_the_chats_limit_administrators_an_open_rooms_and_managers_a_
 #[tokio::test]
 async fn the_chats_limit_empties_rooms_and_conversations_on_all_nodes_and_on_a_new_one() {
     let past = Tuning {
-        clock_error_us: -10 * DAY_US,
+        clock_error_us: -micros(10 * DAY),
         ..Tuning::default()
     };
     let one = ClusterNode::start_with_tuning("n1", &[], past).await;

@@ -1,12 +1,11 @@
 //! Levels, pauses and quiet hours follow a person to all devices and nodes.
 
+use chat_protocol::time::{HOUR, MINUTE, micros};
 use serde_json::{Value, json};
 
 use crate::support::cluster::{cut_link, linked_pair, wait_until};
 use crate::support::notifications::{hours_from_now, notify};
-use crate::support::people::{
-    LEADS, MINUTE_US, PASSWORD, accepted, mend, ranked, room_with, wait_agreed,
-};
+use crate::support::people::{LEADS, PASSWORD, accepted, mend, ranked, room_with, wait_agreed};
 use crate::support::{Client, TestNode};
 
 /// Waits for the notice that says whether ann wants no disturbance, and returns until when.
@@ -40,7 +39,7 @@ async fn settings_reach_a_device_at_another_node_and_others_see_a_pause_and_quie
     )
     .await;
     let left_us = set["paused_until"].as_i64().unwrap() - one.node.shared().now().0;
-    assert!((59 * MINUTE_US..=60 * MINUTE_US).contains(&left_us));
+    assert!((micros(59 * MINUTE)..=micros(60 * MINUTE)).contains(&left_us));
     assert_eq!(set["levels"], json!({"ops": "all"}));
     let has_all = |frame: &Value| {
         ["levels", "words", "paused_until"]
@@ -59,7 +58,7 @@ async fn settings_reach_a_device_at_another_node_and_others_see_a_pause_and_quie
     bob.discard_waiting();
     notify(&mut page, hours_from_now(-1)).await;
     assert_eq!(
-        ann_undisturbed(&mut bob, true).await.as_i64().unwrap() % (60 * MINUTE_US),
+        ann_undisturbed(&mut bob, true).await.as_i64().unwrap() % micros(HOUR),
         0
     );
     assert!(

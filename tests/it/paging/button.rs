@@ -2,7 +2,7 @@
 
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::paging::AckToken;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use serde_json::{Value, json};
 
 use super::on_call_team::Team;
@@ -86,7 +86,9 @@ async fn an_altered_or_expired_token_and_one_of_another_person_change_nothing() 
     let (mut team, token) = paged_team().await;
     let ann = team.ann.session["uid"].as_str().unwrap().to_owned();
     let bo = team.bo.session["uid"].as_str().unwrap().to_owned();
-    let expired = signed_again(&team, &token, |token| token.sent_at.0 -= DAY_US + 1);
+    let expired = signed_again(&team, &token, |token| {
+        token.sent_at = token.sent_at.just_before() - DAY
+    });
     let of_bo = signed_again(&team, &token, |token| {
         token.uid = bo.clone().try_into().unwrap()
     });

@@ -2,13 +2,12 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use chat_protocol::time::{DAY, micros};
 use serde_json::{Value, json};
 
 use crate::messages::erasing::wait_gone;
 use crate::support::cluster::{linked_pair, wait_until};
-use crate::support::people::{
-    DAY_US, LEADS, PASSWORD, accepted, at_shell, data, ranked, room_with,
-};
+use crate::support::people::{LEADS, PASSWORD, accepted, at_shell, data, ranked, room_with};
 use crate::support::programs::{Workspace, path_str};
 use crate::support::{Client, TestNode};
 
@@ -212,8 +211,7 @@ async fn a_member_keeps_a_picture_reminders_and_receipts_within_limits_and_a_gue
     let now = node.node.shared().now().0;
     let picture =
         |bytes: usize| json!({"type": "set_picture", "data": jpeg(&"x".repeat(bytes - 3))});
-    let reminder =
-        |days: i64| json!({"type": "save", "id": sent["id"], "remind_at": now + days * DAY_US});
+    let reminder = |days: i64| json!({"type": "save", "id": sent["id"], "remind_at": now + days * micros(DAY)});
     let receipts = |room: &str| json!({"type": "receipts", "client": "c", "rooms": {room: {}}});
     for (within, beyond) in [
         (picture(8192), picture(8193)),

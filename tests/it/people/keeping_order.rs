@@ -3,14 +3,14 @@
 
 use std::os::unix::fs::PermissionsExt;
 
+use chat_protocol::time::{DAY, MINUTE};
 use serde_json::{Value, json};
 use tokio::task::spawn_blocking;
 
 use crate::support::cluster::{cut_link, linked_pair, wait_until};
 use crate::support::paused_clock::without_timers;
 use crate::support::people::{
-    DAY_US, MINUTE_US, PASSWORD, accepted, at_shell, data, mend, node_in_the_past, promote, ranked,
-    sign_in,
+    PASSWORD, accepted, at_shell, data, mend, node_in_the_past, promote, ranked, sign_in,
 };
 use crate::support::programs::{Workspace, path_str};
 use crate::support::{Client, TestNode, texts};
@@ -52,7 +52,7 @@ async fn members_decide_nothing_about_guests_and_administrators_nothing_about_eq
 
 #[tokio::test]
 async fn a_mute_ends_and_covers_edits_and_reactions() {
-    let node = node_in_the_past(10 * MINUTE_US).await;
+    let node = node_in_the_past(10 * MINUTE).await;
     let mut bob = node.user_in("bob", "lobby").await;
     let token = bob.session["token"].clone();
     let id = bob.say("lobby", "hello").await["id"].clone();
@@ -107,7 +107,7 @@ async fn closing_lists_recent_guests_and_names_nodes_that_are_down() {
 
 #[tokio::test]
 async fn closing_does_not_list_guests_of_31_days_ago() {
-    let node = node_in_the_past(31 * DAY_US).await;
+    let node = node_in_the_past(31 * DAY).await;
     node.user("old").await;
     let node = node.restart().await;
     let kept = at_shell(data(&node), json!({"type": "access"})).await;

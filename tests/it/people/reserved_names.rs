@@ -1,16 +1,17 @@
 //! Tests how long a name stays reserved for its user, and who gets it afterwards.
 
+use chat_protocol::time::{DAY, MINUTE};
 use serde_json::json;
 
 use crate::support::TestNode;
 use crate::support::cluster::{cut_link, linked_pair, wait_for_clock, wait_until};
 use crate::support::people::{
-    DAY_US, MINUTE_US, PASSWORD, accepted, mend, node_in_the_past, promote, ranked, sign_in,
+    PASSWORD, accepted, mend, node_in_the_past, promote, ranked, sign_in,
 };
 
 #[tokio::test]
 async fn a_members_name_is_reserved_after_ten_minutes_too() {
-    let node = node_in_the_past(20 * MINUTE_US).await;
+    let node = node_in_the_past(20 * MINUTE).await;
     ranked(&node, "alice", "member").await;
     node.user("guest").await;
     let node = node.restart().await;
@@ -23,7 +24,7 @@ async fn a_members_name_is_reserved_after_ten_minutes_too() {
 #[tokio::test]
 async fn a_former_name_is_free_after_90_days() {
     for (days, is_free) in [(89, false), (91, true)] {
-        let node = node_in_the_past(days * DAY_US).await;
+        let node = node_in_the_past(days * DAY).await;
         let mut alice = ranked(&node, "alice", "member").await;
         accepted(&mut alice, json!({"type": "nick", "name": "alicia"})).await;
         drop(alice);

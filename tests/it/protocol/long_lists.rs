@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use chat_protocol::presence::UserRecord;
 use chat_protocol::soft::{DeviceRecord, SoftRow};
-use chat_protocol::{RoomName, Ts, Uid, UserName};
+use chat_protocol::{RoomName, Uid, UserName};
 use serde_json::{Value, json};
 
 use crate::support::people::{PASSWORD, accepted, data, ranked, room_with};
@@ -144,8 +144,8 @@ async fn the_devices_of_a_member_come_in_pages() {
     let row = |n| {
         SoftRow::Device(DeviceRecord {
             uid: Uid::parse(&alice.uid()).unwrap(),
-            signed_in_at: Ts(now.0 + n),
-            last_seen: Ts(now.0 + n),
+            signed_in_at: now.shifted(n),
+            last_seen: now.shifted(n),
             address: "192.0.2.1".to_owned(),
             name: "\u{1f4bb}".repeat(60),
             exposed: false,

@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use chat_node::Tuning;
 use chat_node::features::sign_in::begin_sign_in;
 use chat_protocol::UserName;
+use chat_protocol::time::{DAY, micros};
 use serde_json::{Value, json};
 use tokio::net::TcpSocket;
 
@@ -286,10 +287,9 @@ async fn a_change_whose_answer_was_lost_succeeds_at_another_node_after_a_new_sig
 
 #[tokio::test]
 async fn another_device_undoes_that_a_lost_password_was_replaced() {
-    const TWO_DAYS_US: i64 = 2 * 24 * 3600 * 1_000_000;
     // To make Alice's sign-ins look two days old, the node's clock runs two days behind until the restart.
     let tuning = Tuning {
-        clock_error_us: -TWO_DAYS_US,
+        clock_error_us: -micros(2 * DAY),
         ..Tuning::default()
     };
     let node = TestNode::start_with(|_| {}, tuning).await;

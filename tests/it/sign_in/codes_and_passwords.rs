@@ -3,11 +3,12 @@
 use chat_node::Node;
 use chat_node::features::sign_in::begin_sign_in;
 use chat_protocol::accounts::APP_TOKEN_PREFIX;
+use chat_protocol::time::{DAY, MINUTE, micros};
 use serde_json::{Value, json};
 
 use crate::support::cluster::{cut_link, linked_pair, wait_until};
 use crate::support::people::{
-    DAY_US, MINUTE_US, PASSWORD, accepted, at_shell, data, mend, node_in_the_past, ranked, sign_in,
+    PASSWORD, accepted, at_shell, data, mend, node_in_the_past, ranked, sign_in,
 };
 use crate::support::programs::{Workspace, path_str};
 use crate::support::web::{Browser, bridge_behind_proxy};
@@ -16,7 +17,7 @@ use crate::support::{Client, TestNode, config, test_secret};
 #[tokio::test]
 async fn a_device_code_ends_after_ten_minutes() {
     for (minutes, is_valid) in [(9, true), (11, false)] {
-        let node = node_in_the_past(minutes * MINUTE_US).await;
+        let node = node_in_the_past(minutes * MINUTE).await;
         let mut laptop = node.user("alice").await;
         let code =
             accepted(&mut laptop, json!({"type": "ticket", "for": "device"})).await["ticket"]
@@ -31,7 +32,7 @@ async fn a_device_code_ends_after_ten_minutes() {
 #[tokio::test]
 async fn an_invitation_has_the_days_and_uses_that_were_asked_for() {
     for (days, is_valid) in [(1, true), (3, false)] {
-        let node = node_in_the_past(days * DAY_US).await;
+        let node = node_in_the_past(days * DAY).await;
         let invite = json!({"type": "ticket", "for": "invite", "days": 2, "uses": 2});
         let code = at_shell(data(&node), invite).await["ticket"].clone();
         let node = node.restart().await;
@@ -252,7 +253,7 @@ async fn a_device_that_signs_out_leaves_no_valid_token() {
 
 #[tokio::test]
 async fn the_list_of_devices_tells_where_and_when() {
-    let node = node_in_the_past(DAY_US).await;
+    let node = node_in_the_past(DAY).await;
     let mut laptop = ranked(&node, "alice", "member").await;
     let token = laptop
         .request(json!({"type": "password", "new": PASSWORD}))
@@ -277,7 +278,8 @@ async fn the_list_of_devices_tells_where_and_when() {
     );
     let ago = |device: &Value| now - device["seen"].as_i64().unwrap();
     assert!(
-        ago(this) < MINUTE_US && (DAY_US - MINUTE_US..DAY_US + MINUTE_US).contains(&ago(phone)),
+        ago(this) < micros(MINUTE)
+            && (micros(DAY - MINUTE)..micros(DAY + MINUTE)).contains(&ago(phone)),
         "{listed}"
     );
     node.stop().await;

@@ -1,19 +1,21 @@
 //! Tests time limits of minutes and days. The tests cannot wait that long, so they write users with old timestamps into
 //! the node's store.
 
+use std::time::Duration;
+
 use chat_node::store::SoftRow;
 use chat_protocol::presence::UserRecord;
-use chat_protocol::{Ts, Uid, UserName};
+use chat_protocol::time::DAY;
+use chat_protocol::{Uid, UserName};
 use serde_json::json;
 
 use crate::support::{Client, TestNode};
 
-const SECOND: i64 = 1_000_000;
-const DAY: i64 = 24 * 3600 * SECOND;
+const SECOND: Duration = Duration::from_secs(1);
 
-/// Returns a user record with this name. `ago` is the time since the user was last seen, in microseconds.
-fn user(node: &TestNode, name: &str, ago: i64) -> UserRecord {
-    let then = Ts(node.node.shared().now().0 - ago);
+/// Returns a user record with this name. `ago` is the time since the user was last seen.
+fn user(node: &TestNode, name: &str, ago: Duration) -> UserRecord {
+    let then = node.node.shared().now() - ago;
     UserRecord {
         uid: Uid::parse(&format!("uidof{name}")).unwrap(),
         name: UserName::parse(name).unwrap(),
@@ -28,7 +30,7 @@ fn token(node: &TestNode, user: &UserRecord) -> String {
 }
 
 /// Starts a node that remembers these users from an earlier run; returns the node and the users.
-async fn node_with_users(users: &[(&str, i64)]) -> (TestNode, Vec<UserRecord>) {
+async fn node_with_users(users: &[(&str, Duration)]) -> (TestNode, Vec<UserRecord>) {
     let node = TestNode::start().await;
     let users = users.iter().map(|(name, ago)| user(&node, name, *ago));
     let users: Vec<UserRecord> = users.collect();
@@ -63,7 +65,7 @@ async fn a_token_expires_30_days_after_its_last_use() {
 
     // A token that is older than 30 days is still valid if its user has meanwhile logged in with a newer token.
     let mut long_ago = users[0].clone();
-    long_ago.last_seen = Ts(long_ago.last_seen.0 - 20 * DAY);
+    long_ago.last_seen -= 20 * DAY;
     let mut again = node.connect().await;
     let session = again
         .user_join(json!({"token": token(&node, &long_ago)}))

@@ -2,8 +2,10 @@
 //! the past, so that the tests can simulate the passing of time.
 
 use std::path::Path;
+use std::time::Duration;
 
 use chat_node::Tuning;
+use chat_protocol::time::micros;
 use serde_json::{Value, json};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
@@ -12,15 +14,13 @@ use crate::support::cluster::{ClusterNode, wait_linked, wait_until};
 use crate::support::{Client, TestNode};
 
 pub const PASSWORD: &str = "tea at four";
-pub const MINUTE_US: i64 = 60 * 1_000_000;
-pub const DAY_US: i64 = 24 * 60 * MINUTE_US;
 pub const LEADS: &str = "&leads";
 
-/// Simulates the passing of time: starts a node whose clock is `by_us` microseconds behind. A restart corrects the
-/// clock, so everything that happened before the restart then appears that much older.
-pub async fn node_in_the_past(by_us: i64) -> TestNode {
+/// Simulates the passing of time: starts a node whose clock is this far behind. A restart corrects the clock, so
+/// everything that happened before the restart then appears that much older.
+pub async fn node_in_the_past(by: Duration) -> TestNode {
     let tuning = Tuning {
-        clock_error_us: -by_us,
+        clock_error_us: -micros(by),
         ..Tuning::default()
     };
     TestNode::start_with(|_| {}, tuning).await

@@ -1,9 +1,10 @@
 //! Followed threads, and reading a room in part.
 
+use chat_protocol::time::DAY;
 use serde_json::{Value, json};
 
 use crate::support::cluster::{linked_pair, wait_until};
-use crate::support::people::{DAY_US, LEADS, PASSWORD, accepted, node_in_the_past, room_with};
+use crate::support::people::{LEADS, PASSWORD, accepted, node_in_the_past, room_with};
 use crate::support::unread::{counts, entry, reply};
 use crate::support::{Client, TestNode, texts};
 
@@ -150,7 +151,7 @@ async fn the_list_of_threads_has_pages_and_the_last_active_first() {
 
 #[tokio::test]
 async fn the_upgrade_makes_no_earlier_reply_a_notification() {
-    let node = node_in_the_past(DAY_US).await;
+    let node = node_in_the_past(DAY).await;
     let [mut maya, mut ben, _] = three_in_ops(&node).await;
     let question = maya.say("ops", "Why?").await;
     let first = reply(&mut ben, "ops", "Looking", &question).await;

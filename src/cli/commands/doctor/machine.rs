@@ -4,7 +4,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use chat_node::store::backup;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use chat_protocol::{Ts, counted};
 
 use super::report::{Finding, Topic};
@@ -14,7 +14,7 @@ use crate::cli::process::how_to_run::shell_word;
 use crate::cli::settings::{dirs, secret};
 
 /// A backup that is older than this is a warning. A weekly backup stays below it.
-const BACKUP_DAYS_MAX: i64 = 8;
+const BACKUP_DAYS_MAX: u64 = 8;
 
 const BACK_UP: &str = "set backup-dir = \"/var/backups/chat\" under [node], for a backup each night\n\
                        chat backup FILE     # makes one now";
@@ -74,8 +74,8 @@ fn judge_backup(last: Option<Ts>, now: Ts) -> Finding {
         let text = "none was made on this machine";
         return Finding::warning(Topic::Backup, text, BACK_UP);
     };
-    match (now.0 - last.0) / DAY_US {
-        ..=0 => Finding::ok(Topic::Backup, "the last one is less than a day old"),
+    match now.since(last).as_secs() / DAY.as_secs() {
+        0 => Finding::ok(Topic::Backup, "the last one is less than a day old"),
         days => {
             let text = format!("the last one is {} old", counted(days, "day"));
             if days < BACKUP_DAYS_MAX {
@@ -94,7 +94,7 @@ mod tests {
 
     #[test]
     fn a_weekly_backup_is_enough() {
-        let after_days = |days: i64| judge_backup(Some(Ts(0)), Ts(days * DAY_US + 1));
+        let after_days = |days: u32| judge_backup(Some(Ts(0)), Ts(1) + days * DAY);
         assert_eq!(after_days(7).level, Level::Ok);
         assert_eq!(after_days(8).level, Level::Warning);
         assert_eq!(after_days(8).text, "the last one is 8 days old");

@@ -12,7 +12,7 @@ use chat_node::features::files::FileSettings;
 use chat_protocol::checkup::Checkup;
 use chat_protocol::files::ByteSize;
 use chat_protocol::public_url::PublicUrl;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use chat_protocol::{Ts, counted};
 use futures_util::{StreamExt, stream};
 use http::{Request, StatusCode, header};
@@ -33,7 +33,7 @@ const UPLOAD_WAIT: Duration = Duration::from_secs(30);
 const ANSWER_BYTES_MAX: usize = 256 * 1024;
 
 /// A certificate that ends sooner is a warning, unless it still has a quarter of its lifetime: some last only days.
-const CERTIFICATE_DAYS_MIN: i64 = 14;
+const CERTIFICATE_DAYS_MIN: u32 = 14;
 
 const RENEW: &str = "with --https, see why renewing fails: journalctl -u chat-web\n\
                      with --tls-cert, replace the files, then: systemctl reload chat-web";
@@ -215,15 +215,15 @@ async fn check_certificate(url: &PublicUrl, peer: SocketAddr, now: Ts) -> Findin
 }
 
 pub(super) fn judge_certificate(begin: Option<Ts>, end: Ts, now: Ts) -> Finding {
-    let left_us = end.0 - now.0;
-    let is_fresh = begin.is_some_and(|begin| left_us > (end.0 - begin.0) / 4);
-    let text = match left_us / DAY_US {
+    let left = end.since(now);
+    let is_fresh = begin.is_some_and(|begin| left > end.since(begin) / 4);
+    let text = match left.as_secs() / DAY.as_secs() {
         0 => "ends within a day".to_owned(),
         days => format!("ends in {}", counted(days, "day")),
     };
-    if left_us <= 0 {
+    if left.is_zero() {
         Finding::problem(Topic::Certificate, "it has expired", RENEW)
-    } else if is_fresh || left_us >= CERTIFICATE_DAYS_MIN * DAY_US {
+    } else if is_fresh || left >= CERTIFICATE_DAYS_MIN * DAY {
         Finding::ok(Topic::Certificate, text)
     } else {
         Finding::warning(Topic::Certificate, text, RENEW)
@@ -285,7 +285,7 @@ mod tests {
 
     #[test]
     fn a_certificate_is_a_warning_once_its_renewal_is_overdue() {
-        let day = |day: i64| Ts(day * DAY_US);
+        let day = |day: u32| Ts(0) + day * DAY;
         for (lifetime, age, level) in [
             (90, 70, Level::Ok),
             (90, 80, Level::Warning),

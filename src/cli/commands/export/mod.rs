@@ -287,7 +287,7 @@ async fn write_rooms<W: Write>(
             joined.map_err(failure)?;
         }
         // The bound `after` is exclusive and `since` is inclusive, so `after` starts one microsecond earlier.
-        let mut after = Ts(since.map_or(0, |since| since.0 - 1));
+        let mut after = since.map_or(Ts(0), Ts::just_before);
         loop {
             let (messages, more) = match reader {
                 Reader::Session(script) => load_page(script, &room, after).await?,

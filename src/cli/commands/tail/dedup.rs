@@ -123,6 +123,8 @@ impl RecentIds {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use serde_json::{Value, json};
 
     use super::*;
@@ -175,7 +177,7 @@ mod tests {
         dedup.start_at(room(5, &[], false).since);
         let at_another_place = |seq: u64| {
             let mut again = live(seq);
-            again.ts.0 -= 5;
+            again.ts -= Duration::from_micros(5);
             again.seq = seq + 1;
             again.origin = chat_protocol::Origin::parse("n2-b").unwrap();
             again

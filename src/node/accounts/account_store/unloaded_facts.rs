@@ -5,17 +5,19 @@ use std::collections::{BTreeSet, HashSet};
 use std::fmt;
 use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_common::lock::lock;
 use chat_protocol::fact::{Change, ChangeList, Fact};
+use chat_protocol::time::days;
 use chat_protocol::{MessageId, Ts, VersionVector};
 
 use super::AccountStore;
 use crate::accounts::facts::Urgent;
 use crate::store::{Reader, Store, StoreError};
 
-/// A resolved message stays in memory for this many microseconds: two days, of which clients list one.
-const LOADED_US: i64 = 2 * 86_400_000_000;
+/// A resolved message stays in memory for this long: two days, of which clients list one.
+const LOADED_FOR: Duration = days(2);
 
 #[derive(Default)]
 pub(super) struct UnloadedFacts {
@@ -43,7 +45,7 @@ impl AccountStore {
             let mut resolved = HashSet::new();
             reader.visit_facts_containing("urgent_resolved", |fact| {
                 if let Some((id, true)) = urgent_change(&fact)
-                    && fact.ts.0 < now.0 - LOADED_US
+                    && fact.ts < now - LOADED_FOR
                 {
                     resolved.insert(unloaded.hasher.hash_one(id));
                 }
@@ -73,7 +75,7 @@ impl AccountStore {
         let mut facts = lock(&self.facts);
         let unloaded = &mut *lock(&self.unloaded);
         if unloaded.store.is_some() {
-            for (id, fact) in facts.unload_resolved(Ts(now.0 - LOADED_US)) {
+            for (id, fact) in facts.unload_resolved(now - LOADED_FOR) {
                 unloaded
                     .times
                     .insert((unloaded.hasher.hash_one(id), fact.ts));
@@ -214,9 +216,9 @@ mod tests {
                 .await
                 .unwrap();
         }
-        running.unload_resolved(Ts(START.0 + LOADED_US)).await;
+        running.unload_resolved(START + LOADED_FOR).await;
         let nothing = VersionVector::new();
-        let later = Ts(START.0 + 2 * LOADED_US);
+        let later = START + 2 * LOADED_FOR;
         let facts = running.missing_from(&nothing, 9);
         let urgent = running
             .read(|it| it.urgent.get(&resolved).cloned())

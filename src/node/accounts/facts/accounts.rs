@@ -5,11 +5,13 @@ pub(super) mod name_words;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ops::Bound;
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::on_call::Expectation;
 use chat_protocol::fact::targets::PushKey;
 use chat_protocol::fact::{Author, Change, Fact, Forward, PasswordHash, Rank, TicketId, TokenId};
+use chat_protocol::time::days;
 use chat_protocol::{NameKey, RoomName, Ts, Uid, UserName};
 
 use super::credentials::CredentialKind;
@@ -34,8 +36,8 @@ use super::ssh_keys::SshKeys;
 use super::team::Team;
 use super::tickets::{Ticket, TicketEnding};
 
-/// How long a member's former name stays reserved after the member has chosen another one, in microseconds: 90 days.
-pub(super) const FORMER_NAME_US: i64 = 90 * 24 * 3600 * 1_000_000;
+/// How long a member's former name stays reserved after the member has chosen another one.
+pub(super) const FORMER_NAME: Duration = days(90);
 
 /// A name that a member has given up for another one.
 #[derive(Clone, Debug, PartialEq)]
@@ -47,7 +49,7 @@ pub(super) struct FormerName {
 
 impl FormerName {
     fn is_reserved(&self, now: Ts) -> bool {
-        now.0 - self.given_up.0 < FORMER_NAME_US
+        now.since(self.given_up) < FORMER_NAME
     }
 }
 

@@ -5,14 +5,15 @@
 //! while anybody is signed in as the guest, and permanently once the guest has a password.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use chat_protocol::fact::Change;
 use chat_protocol::{Ts, Uid, UserName};
 
 use super::decide::{Decisions, Register};
 
-/// How long the name of a guest stays reserved after the guest has become another user, in microseconds: 90 days.
-const NAME_RESERVED_US: i64 = super::accounts::FORMER_NAME_US;
+/// How long the name of a guest stays reserved after the guest has become another user.
+const NAME_RESERVED: Duration = super::accounts::FORMER_NAME;
 
 #[derive(Debug, Default, PartialEq)]
 pub struct FormerUserRecords {
@@ -109,7 +110,7 @@ impl FormerUserRecords {
     /// Returns the reserved names of guests who have become other users. Such a name stays reserved for 90 days.
     pub fn reserved_names(&self, now: Ts) -> impl Iterator<Item = (&UserName, &Uid)> {
         let users = self.users.iter();
-        let recent = users.filter(move |(_, user)| now.0 - user.since.0 < NAME_RESERVED_US);
+        let recent = users.filter(move |(_, user)| now.since(user.since) < NAME_RESERVED);
         recent.filter_map(|(uid, user)| Some((user.name.as_ref()?, uid)))
     }
 }

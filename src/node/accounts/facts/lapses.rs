@@ -1,8 +1,10 @@
 //! A member who has not signed on for too long *lapses*: a node removes them, and their next sign-on lifts that. Only
 //! somebody else's sign-on causes a lapse, so nobody is removed while the provider is down.
 
+use std::time::Duration;
+
 use chat_protocol::fact::{Change, Rank};
-use chat_protocol::time_units::{DAY_US, HOUR_US};
+use chat_protocol::time::{DAY, HOUR, days, micros};
 use chat_protocol::{Ts, Uid};
 
 use super::accounts::Accounts;
@@ -14,13 +16,13 @@ use super::sign_outs::SignedOut;
 const DAYS_MAX: u32 = 36_500;
 
 /// For how long before their limit people are asked to sign on again.
-const WARNING_US: i64 = 3 * DAY_US;
+const WARNING: Duration = days(3);
 
 /// So long a time without any sign-on may have been an outage of the provider.
-const OUTAGE_US: i64 = 7 * DAY_US;
+const OUTAGE: Duration = days(7);
 
 /// After such a time, people have this long to sign on again before anybody lapses.
-const RECOVERY_US: i64 = 3 * DAY_US;
+const RECOVERY: Duration = days(3);
 
 /// The time after which a member can lapse, and where they sign on again.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,12 +40,12 @@ pub(crate) struct Removal {
 
 impl SignOnLimit {
     pub(crate) fn is_near(&self, now: Ts) -> bool {
-        self.until.0 - now.0 <= WARNING_US
+        self.until.since(now) <= WARNING
     }
 
     /// Returns whether a caller that asks once an hour should remind the member now, which is the case once a day.
     pub(crate) fn is_reminder_due(&self, now: Ts) -> bool {
-        self.is_near(now) && (now.0 - self.until.0).rem_euclid(DAY_US) < HOUR_US
+        self.is_near(now) && now.offset_us(self.until).rem_euclid(micros(DAY)) < micros(HOUR)
     }
 }
 
@@ -68,8 +70,8 @@ impl Accounts {
         let terms = self.sign_ons.terms(&link.issuer);
         let terms = terms.filter(|terms| terms.days > 0)?;
         let since = link.last().max(account.let_in_at);
-        let until = Ts(since.0 + i64::from(terms.days.min(DAYS_MAX)) * DAY_US);
-        let warned_until = terms.lowered_at.map(|at| Ts(at.0 + WARNING_US));
+        let until = since + terms.days.min(DAYS_MAX) * DAY;
+        let warned_until = terms.lowered_at.map(|at| at + WARNING);
         Some(SignOnLimit {
             until: until.max(warned_until.unwrap_or_default()),
             url: terms.url.clone(),
@@ -81,9 +83,9 @@ impl Accounts {
         let is_near = self
             .sign_on_limit(uid)
             .is_some_and(|limit| limit.is_near(now));
-        let interval = if is_near { HOUR_US } else { DAY_US };
+        let interval = if is_near { HOUR } else { DAY };
         let link = self.sign_on_link(uid, issuer);
-        link.is_none_or(|link| now.0 - link.last().0 >= interval)
+        link.is_none_or(|link| now.since(link.last()) >= interval)
     }
 
     /// Returns the members who lapse because somebody has signed on at this issuer now.
@@ -116,7 +118,7 @@ impl Accounts {
         times.push(now);
         times.sort_unstable();
         let mut gaps = times.windows(2);
-        gaps.any(|gap| gap[1].0 - gap[0].0 >= OUTAGE_US && now.0 - gap[1].0 < RECOVERY_US)
+        gaps.any(|gap| gap[1].since(gap[0]) >= OUTAGE && now.since(gap[1]) < RECOVERY)
     }
 
     /// Returns what a signed-out device is told, if sign-on is the way back and the usual text would mislead.

@@ -4,20 +4,21 @@
 //! which the new one was chosen.
 
 use std::collections::HashMap;
+use std::time::Duration;
 
 use chat_protocol::fact::Change;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::days;
 use chat_protocol::{Ts, Uid};
 
 use super::accounts::Accounts;
 use super::decide::{Decisions, Register};
 use super::sign_outs::DeviceSignIn;
 
-/// How long a device must have been signed in before it can replace a lost password, in microseconds.
-const TRUSTED_AFTER_US: i64 = DAY_US;
+/// How long a device must have been signed in before it can replace a lost password.
+const TRUSTED_AFTER: Duration = days(1);
 
-/// How long the user's other devices can undo a new password that replaced a lost one, in microseconds.
-const UNDO_US: i64 = 7 * DAY_US;
+/// How long the user's other devices can undo a new password that replaced a lost one.
+const UNDO_WITHIN: Duration = days(7);
 
 /// The lost passwords of one user, and their replacements.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -108,7 +109,7 @@ impl Accounts {
                 lost.replacement = Some(Replacement {
                     device,
                     since,
-                    until: Ts(set_at.0 + UNDO_US),
+                    until: set_at + UNDO_WITHIN,
                 });
             }
         }
@@ -126,7 +127,7 @@ impl Accounts {
         let replaced_at = self
             .get(uid)
             .and_then(|account| account.lost_passwords.replaced_at);
-        replaced_at.is_some_and(|at| now.0 - at.0 < UNDO_US)
+        replaced_at.is_some_and(|at| now.since(at) < UNDO_WITHIN)
     }
 
     /// Returns the replacement of the user's lost password, if this device can undo it. Only a device that signed in
@@ -148,7 +149,7 @@ impl Accounts {
         let password_at = self.password_at(uid);
         self.get(uid).is_some_and(|account| {
             let mut undone = account.lost_passwords.sign_outs();
-            undone.any(|at| now.0 - at.0 < UNDO_US && password_at < at)
+            undone.any(|at| now.since(at) < UNDO_WITHIN && password_at < at)
         })
     }
 
@@ -162,7 +163,7 @@ impl Accounts {
         sign_in: DeviceSignIn,
         now: Ts,
     ) -> Result<(), NotReplaced> {
-        if now.0 - sign_in.at.0 < TRUSTED_AFTER_US {
+        if now.since(sign_in.at) < TRUSTED_AFTER {
             return Err(NotReplaced::NewDevice);
         }
         let replacement = self.replacement(uid, now);

@@ -169,7 +169,7 @@ impl Facts {
         Fact {
             origin: origin.clone(),
             seq: self.held.get(origin) + 1,
-            ts: now.max(Ts(last.0 + 1)),
+            ts: now.max(last.just_after()),
             knew: self.held.clone(),
             by,
             why: why.to_owned(),

@@ -265,7 +265,8 @@ impl Urgent {
 
     /// Returns since when nobody has answered this message, or those whose wait it has inherited.
     pub(crate) fn waiting_since(&self) -> Ts {
-        Ts(self.since.0 - self.cause.waited_us.unwrap_or(0))
+        let waited_us = self.cause.waited_us.unwrap_or(0);
+        self.since.shifted(waited_us.saturating_neg())
     }
 
     /// Returns whether only a fact ends the page. Any other page is from before 0.8.0, and counts as resolved after a day.

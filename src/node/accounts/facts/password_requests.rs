@@ -3,8 +3,9 @@
 //! A client repeats the request if it has lost the answer, perhaps at another node. The request has no nonce, so a
 //! node recognizes it by the fact that it has caused: it asks in the same way, shortly afterwards.
 
+use std::time::Duration;
+
 use chat_protocol::fact::{Change, Fact, PasswordHash};
-use chat_protocol::time_units::MINUTE_US;
 use chat_protocol::{Ts, Uid};
 
 use super::Facts;
@@ -13,8 +14,8 @@ use super::decide::{is_undone, undone_passwords};
 use super::history::Subject;
 use super::sign_outs::DeviceSignIn;
 
-/// How long a client may repeat the request, in microseconds. That is far longer than a failover takes.
-const REPEAT_US: i64 = 5 * MINUTE_US;
+/// How long a client may repeat the request. That is far longer than a failover takes.
+const REPEAT_WITHIN: Duration = Duration::from_mins(5);
 
 /// The request with which a user has chosen their current password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,7 +65,7 @@ impl Accounts {
     fn repeatable_request(&self, uid: &Uid, now: Ts) -> Option<(PasswordRequest, Ts)> {
         let account = self.get(uid)?;
         let set_at = account.password_set_at;
-        (now.0 - set_at.0 < REPEAT_US).then_some((account.password_request?, set_at))
+        (now.since(set_at) < REPEAT_WITHIN).then_some((account.password_request?, set_at))
     }
 }
 

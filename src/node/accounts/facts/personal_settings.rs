@@ -169,7 +169,7 @@ impl Accounts {
     /// there has nothing to do with that device, so it stays. Its browser's subscription ends.
     pub(crate) fn sign_out_keeping_targets(&self, uid: &Uid, device: Ts) -> Vec<Change> {
         // The earliest possible time, so that a sign-out of all devices which is still on its way here ends these too.
-        let signed_in_at = self.next_sign_in(uid, Ts(device.0 + 1));
+        let signed_in_at = self.next_sign_in(uid, device.just_after());
         let mut changes = vec![Change::DeviceSignedOut {
             uid: uid.clone(),
             signed_in_at: device,

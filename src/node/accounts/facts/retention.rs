@@ -2,15 +2,16 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_protocol::fact::{Change, Fact};
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use chat_protocol::{RoomName, Ts};
 
 use super::decide::Decisions;
 
-/// Microseconds between setting a limit and the first deletion. In this time, a mistake can be undone.
-const DELAY_US: i64 = 3600 * 1_000_000;
+/// The time between setting a limit and the first deletion. In this time, a mistake can be undone.
+const DELAY: Duration = Duration::from_hours(1);
 
 /// All limits by room. The key `None` stands for the whole chat, direct conversations included.
 #[derive(Debug, Default, PartialEq)]
@@ -64,14 +65,12 @@ impl RetentionLimit {
         if self.at_once {
             Ts(0)
         } else {
-            Ts(self.fact.ts.0 + DELAY_US)
+            self.fact.ts + DELAY
         }
     }
 
     /// Returns the time before which messages have expired.
     pub fn cutoff(&self, now: Ts) -> Ts {
-        Ts(now
-            .0
-            .saturating_sub(DAY_US.saturating_mul(self.days.into())))
+        now - self.days * DAY
     }
 }

@@ -145,7 +145,7 @@ impl Accounts {
             .get(uid)
             .is_some_and(|account| account.sign_outs.by_user.contains(&at))
         {
-            at.0 += 1;
+            at = at.just_after();
         }
         at
     }

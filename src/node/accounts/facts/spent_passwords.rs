@@ -4,10 +4,11 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_protocol::fact::index::IndexedFact;
 use chat_protocol::fact::{Change, PasswordHash};
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::days;
 use chat_protocol::{Ts, Uid};
 
 use super::decide::{Decision, author_of, is_undone, undone_passwords};
@@ -16,7 +17,7 @@ use super::{Facts, place_of};
 
 /// How long a hash stays after a reset by a code. The reset turns out void, and the former password counts again, if
 /// another node had demoted the code's author.
-const AFTER_RESET_US: i64 = 7 * DAY_US;
+const AFTER_RESET: Duration = days(7);
 
 impl Facts {
     /// Returns copies of the facts that have spent hashes, settings, profiles, subjects or SSH keys of these users, without those.
@@ -107,7 +108,7 @@ fn replaces_for_good(new: &Decision, old: &Decision, now: Ts) -> bool {
     hash_of(new).is_some()
         && new.fact.knew(&old.fact)
         && is_final
-        && (!is_reset || now.0 - new.fact.ts.0 > AFTER_RESET_US)
+        && (!is_reset || now.since(new.fact.ts) > AFTER_RESET)
 }
 
 fn hash_of(decision: &Decision) -> Option<&PasswordHash> {

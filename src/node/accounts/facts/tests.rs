@@ -19,7 +19,7 @@ mod tickets;
 use chat_protocol::accounts::Access;
 use chat_protocol::fact::index::ask_for_short_form;
 use chat_protocol::fact::{PasswordHash, Rank, RoomRole, TicketId, TicketPurpose};
-use chat_protocol::time_units::HOUR_US;
+use chat_protocol::time::{HOUR, micros};
 use chat_protocol::{Uid, UserName};
 use proptest::prelude::*;
 
@@ -247,7 +247,7 @@ fn a_node_with_last_weeks_backup_learns_who_was_let_in_again_and_who_was_removed
 #[test]
 fn a_demoted_administrator_removes_nobody_on_a_node_whose_clock_is_an_hour_slow() {
     let mut cluster = Cluster::with_people(2);
-    cluster.nodes[1].clock_error = -HOUR_US;
+    cluster.nodes[1].clock_error = -micros(HOUR);
     cluster.by(0, "owner", rank("anna", Rank::Member));
     // Node 1 is cut off, and does not know that Anna is no longer an administrator. So she can still remove Bob there.
     cluster.by(1, "anna", removed("bob", true));
@@ -449,7 +449,7 @@ proptest! {
 
     #[test]
     fn nodes_with_the_same_facts_agree(
-        errors in proptest::array::uniform3(-HOUR_US..HOUR_US),
+        errors in proptest::array::uniform3(-micros(HOUR)..micros(HOUR)),
         steps in proptest::collection::vec(step(), 0..60),
     ) {
         let mut cluster = private_rooms::with_room(3);

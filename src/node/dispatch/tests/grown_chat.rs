@@ -2,6 +2,7 @@
 //! already longer than a page.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::register::{MessageKey, Register, Stamped};
@@ -18,7 +19,7 @@ const ROOMS: usize = 520;
 const THREADS: usize = 70;
 const REPLIES: usize = 420;
 const EDITS: usize = 100;
-const EVENT_EVERY_US: i64 = 3_600_000_000;
+const EVENT_EVERY: Duration = Duration::from_hours(1);
 
 struct History {
     begins: Ts,
@@ -46,7 +47,7 @@ pub(super) async fn grow(shared: &Shared, user: &Uid, factor: usize) {
     .await;
     let count = (2 * THREADS + REPLIES + EDITS) * factor + 3;
     let mut history = History {
-        begins: Ts(shared.now().0 - EVENT_EVERY_US * count as i64),
+        begins: shared.now() - EVENT_EVERY * count as u32,
         events: Vec::new(),
         rows: vec![Register::following_since().since_row(Ts(1))],
     };
@@ -116,7 +117,7 @@ impl History {
         let seq = self.events.len() as u64 + 1;
         let nonce = Nonce::parse(nonce).unwrap();
         let id = MessageId::new(uid, &nonce);
-        let ts = Ts(self.begins.0 + EVENT_EVERY_US * seq as i64);
+        let ts = self.begins + EVENT_EVERY * seq as u32;
         let origin = Origin::parse("n0-past").unwrap();
         let name = UserName::parse(uid.as_str()).unwrap();
         self.events.push(Arc::new(Event {

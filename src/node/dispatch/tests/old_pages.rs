@@ -5,7 +5,7 @@ use std::time::Duration;
 use chat_common::timers::Timers;
 use chat_protocol::MessageId;
 use chat_protocol::fact::Author;
-use chat_protocol::time_units::HOUR_US;
+use chat_protocol::time::HOUR;
 use serde_json::Value::{self, Null};
 use serde_json::{from_value, json};
 
@@ -22,18 +22,18 @@ async fn start() -> SmallTeam {
 }
 
 /// Makes the message a page for cleo. `fact` has the fields of its cause.
-async fn date_back(team: &SmallTeam, id: &Value, hours: i64, mut fact: Value) {
+async fn date_back(team: &SmallTeam, id: &Value, hours: u32, mut fact: Value) {
     let shared = &team.node.shared;
     fact["kind"] = json!("urgent");
     fact["id"] = id.clone();
     fact["room"] = json!("ops");
     fact["people"] = json!([uid("cleo")]);
-    fact["since"] = json!(shared.now().0 - hours * HOUR_US);
+    fact["since"] = json!(shared.now() - hours * HOUR);
     let changes = vec![from_value(fact).unwrap()];
     shared.decide(Author::Machine, "", changes).await.unwrap();
 }
 
-async fn page(team: &mut SmallTeam, hours: i64, cause: Value) -> Value {
+async fn page(team: &mut SmallTeam, hours: u32, cause: Value) -> Value {
     let id = team.say("bob", "@cleo the shop is down", &Null).await;
     date_back(team, &id, hours, cause).await;
     id

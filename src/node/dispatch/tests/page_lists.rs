@@ -4,15 +4,15 @@ use std::collections::BTreeSet;
 
 use chat_protocol::fact::on_call::PageCause;
 use chat_protocol::fact::{Author, Change};
-use chat_protocol::time_units::DAY_US;
-use chat_protocol::{MessageId, RoomKey, RoomName, Ts};
+use chat_protocol::time::DAY;
+use chat_protocol::{MessageId, RoomKey, RoomName};
 use serde_json::Value;
 
 use super::small_team::{SmallTeam, uid};
 
 /// Stores pages from bob to cleo that are a week old, and returns their ids, the oldest first.
 async fn old_pages(team: &mut SmallTeam, count: i64) -> Vec<String> {
-    let week_ago = team.node.shared.now().0 - 7 * DAY_US;
+    let week_ago = team.node.shared.now() - 7 * DAY;
     let mut ids = Vec::new();
     let mut changes = Vec::new();
     for number in 0..count {
@@ -23,7 +23,7 @@ async fn old_pages(team: &mut SmallTeam, count: i64) -> Vec<String> {
             id: MessageId::parse(id).unwrap(),
             room: RoomKey::Room(RoomName::parse("ops").unwrap()),
             people: vec![uid("cleo")],
-            since: Some(Ts(week_ago + number)),
+            since: Some(week_ago.shifted(number)),
             cause: PageCause {
                 rings_on: true,
                 ..PageCause::default()

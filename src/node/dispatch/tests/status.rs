@@ -1,6 +1,7 @@
 //! A status that ends by itself.
 
 use chat_protocol::fact::{Author, Change};
+use chat_protocol::time::HOUR;
 use serde_json::json;
 
 use super::small_team::SmallTeam;
@@ -8,7 +9,7 @@ use super::small_team::SmallTeam;
 #[tokio::test]
 async fn a_status_ends_at_its_time_and_the_next_one_stays() {
     let mut team = SmallTeam::start().await;
-    let end = team.node.shared.now().0 + 3_600_000_000;
+    let end = (team.node.shared.now() + HOUR).0;
     let set = team
         .ask(
             "bob",

@@ -9,6 +9,7 @@
 use std::ops::ControlFlow;
 use std::sync::atomic::Ordering::Relaxed;
 
+use chat_protocol::time::HOUR;
 use chat_protocol::{RoomKey, Ts};
 use serde_json::{Value, json};
 
@@ -83,7 +84,7 @@ impl SmallTeam {
     async fn check_refused(&mut self, who: &str, request: &str, case: &str) -> Result<(), Value> {
         let silence = |until: i64| [json!({"kind": "muted", "uid": uid(who), "until": until})];
         if case == "silenced" {
-            let in_an_hour = self.node.shared.now().0 + 3_600_000_000;
+            let in_an_hour = (self.node.shared.now() + HOUR).0;
             decide(&self.node.shared, &silence(in_an_hour)).await;
         }
         let asker = match case {

@@ -12,6 +12,7 @@ use chat_protocol::requests::{
     APP_REPLAY_MINUTES, AppEvent, AppEventKind, EventPosition, REPORTED_DELIVERIES_MAX,
 };
 use chat_protocol::server::Message;
+use chat_protocol::time::MINUTE;
 use chat_protocol::{
     Body, Event, MessageId, Refusal, RoomKey, Ts, Uid, VersionVector, answer, request,
 };
@@ -68,7 +69,7 @@ pub(super) async fn events(
         .read(|accounts| Some(accounts.app_account(uid)?.token_made_at()));
     let token_made_at = token_made_at.ok_or_else(no_app)?;
     let progress = save_app_progress(shared, uid, &done.unwrap_or_default());
-    let replay_from = Ts(shared.now().0 - APP_REPLAY_MINUTES * 60_000_000);
+    let replay_from = shared.now() - APP_REPLAY_MINUTES * MINUTE;
     // A bot must not obey the commands that people gave before it was made, or had their room.
     let after = after.unwrap_or(replay_from.max(token_made_at));
     let mut page = EventPage {

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
-use chat_protocol::{MessageId, Ts, Uid};
+use chat_protocol::time::SteadyTime;
+use chat_protocol::{MessageId, Uid};
 
-use crate::job_order::after;
 use crate::online::presence::SessionId;
 
 /// An app may use the allowance of this time at once. At the default rate, that is a storm of 1,000 alerts, whose senders
@@ -30,12 +30,12 @@ pub(crate) struct RateLimits {
 #[derive(Default)]
 struct Allowance {
     /// When the app has its whole burst again.
-    full_at: Ts,
+    full_at: SteadyTime,
     /// The writes of which the other nodes do not know yet.
     untold: u32,
-    recent: VecDeque<((SessionId, MessageId), Ts)>,
+    recent: VecDeque<((SessionId, MessageId), SteadyTime)>,
     rejected: u64,
-    reported_until: Ts,
+    reported_until: SteadyTime,
 }
 
 impl RateLimits {
@@ -49,31 +49,36 @@ impl RateLimits {
     }
 
     /// Returns the time to wait as the error, if the app may not write now.
-    pub(crate) fn check(&mut self, app: &Uid, now: Ts) -> Result<(), Duration> {
+    pub(crate) fn check(&mut self, app: &Uid, now: SteadyTime) -> Result<(), Duration> {
         let Some(allowance) = self.apps.get_mut(app) else {
             return Ok(());
         };
-        let early_us = after(allowance.full_at, self.interval).0 - after(now, BURST).0;
-        if early_us <= 0 {
+        let wait = (allowance.full_at + self.interval).since(now + BURST);
+        if wait.is_zero() {
             return Ok(());
         }
         allowance.rejected += 1;
-        allowance.reported_until = after(now, REPORTED_FOR);
-        Err(Duration::from_micros(early_us.unsigned_abs()))
+        allowance.reported_until = now + REPORTED_FOR;
+        Err(wait)
     }
 
     /// Returns whether the session has just written to this message, so that a further write to it is free.
-    pub(crate) fn is_counted(&self, app: &Uid, write: &(SessionId, MessageId), now: Ts) -> bool {
+    pub(crate) fn is_counted(
+        &self,
+        app: &Uid,
+        write: &(SessionId, MessageId),
+        now: SteadyTime,
+    ) -> bool {
         let mut recent = self
             .apps
             .get(app)
             .into_iter()
             .flat_map(|allowance| &allowance.recent);
-        recent.any(|(earlier, at)| earlier == write && now < after(*at, SAME_WRITE_WITHIN))
+        recent.any(|(earlier, at)| earlier == write && now < *at + SAME_WRITE_WITHIN)
     }
 
     /// Counts a stored write.
-    pub(crate) fn count(&mut self, app: &Uid, write: (SessionId, MessageId), now: Ts) {
+    pub(crate) fn count(&mut self, app: &Uid, write: (SessionId, MessageId), now: SteadyTime) {
         let is_counted = self.is_counted(app, &write, now);
         let allowance = self.apps.entry(app.clone()).or_default();
         if self.interval.is_zero() || is_counted {
@@ -85,15 +90,15 @@ impl RateLimits {
         self.spend(app.clone(), 1, now);
     }
 
-    pub(crate) fn spend(&mut self, app: Uid, writes: u32, now: Ts) {
+    pub(crate) fn spend(&mut self, app: Uid, writes: u32, now: SteadyTime) {
         let allowance = self.apps.entry(app).or_default();
         // A node with a higher rate must not lock the app out of this one for hours.
         allowance.full_at =
-            after(allowance.full_at.max(now), self.interval * writes).min(after(now, 2 * BURST));
+            (allowance.full_at.max(now) + self.interval * writes).min(now + 2 * BURST);
     }
 
     /// Returns the writes since the last call, and forgets idle apps.
-    pub(crate) fn take_untold(&mut self, now: Ts) -> Vec<(Uid, u32)> {
+    pub(crate) fn take_untold(&mut self, now: SteadyTime) -> Vec<(Uid, u32)> {
         self.apps.retain(|_, allowance| {
             allowance.untold > 0 || now < allowance.full_at.max(allowance.reported_until)
         });
@@ -106,7 +111,7 @@ impl RateLimits {
     }
 
     /// Returns the apps that have recently hit the limit, each with the number of its rejected writes.
-    pub(crate) fn limited(&self, now: Ts) -> Vec<(Uid, u64)> {
+    pub(crate) fn limited(&self, now: SteadyTime) -> Vec<(Uid, u64)> {
         let limited = self
             .apps
             .iter()

@@ -1,5 +1,7 @@
 //! The audit log as a list, the newest entry first.
 
+use std::time::Duration;
+
 use chat_protocol::admin::FieldKind::{Date, OneOf, Text};
 use chat_protocol::admin::{Cell, Row, Table};
 use chat_protocol::audit::{AuditRecord, Decision};
@@ -61,7 +63,9 @@ pub(crate) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal
                 .map_err(|_| Refusal::field("after", "is not from this list"))
         })
         .transpose()?;
-    let before = after.or(last_second.map(|time| time.0 + 1_000_000)).map(Ts);
+    let before = after
+        .map(Ts)
+        .or(last_second.map(|time| time + Duration::from_secs(1)));
     let filter = query.filter(&table)?;
     let matches = |record: &AuditRecord| {
         Some(record.ts) >= since

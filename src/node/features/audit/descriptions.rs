@@ -179,7 +179,7 @@ fn describe_room_access(
         if shared.access().is_private(room) {
             "the room".to_owned()
         } else {
-            room_name_at(shared, room, Ts(fact.ts.0 - 1))
+            room_name_at(shared, room, fact.ts.just_before())
         }
     };
     let makes_full_member = |change: &Change| matches!(change, Change::External { on: false, .. });

@@ -2,11 +2,12 @@
 //! The store cannot tell that, because an edit erases the previous text.
 
 use std::collections::{BTreeSet, HashMap, VecDeque};
+use std::time::Duration;
 
 use chat_protocol::{MessageId, Ts, Uid};
 
-/// A later edit notifies nobody, in microseconds: an hour.
-const EDIT_NOTIFIES_US: i64 = 3_600_000_000;
+/// A later edit notifies nobody.
+const EDIT_NOTIFIES: Duration = Duration::from_hours(1);
 /// Maximum messages with mentions. Edits of older ones notify nobody.
 const MESSAGES_MAX: usize = 100_000;
 
@@ -33,7 +34,7 @@ impl RecentMentions {
         }
         // A timely edit can arrive late from another node, so a message stays for a second hour.
         while let Some((ts, oldest)) = self.arrivals.front()
-            && (now.0 - ts.0 > 2 * EDIT_NOTIFIES_US || self.arrivals.len() >= MESSAGES_MAX)
+            && (now.since(*ts) > 2 * EDIT_NOTIFIES || self.arrivals.len() >= MESSAGES_MAX)
         {
             self.unknown_until = self.unknown_until.max(now.min(*ts));
             self.people.remove(oldest);
@@ -53,7 +54,7 @@ impl RecentMentions {
         mut named: BTreeSet<Uid>,
         now: Ts,
     ) -> BTreeSet<Uid> {
-        let is_timely = written > self.unknown_until && edited.0 - written.0 <= EDIT_NOTIFIES_US;
+        let is_timely = written > self.unknown_until && edited.since(written) <= EDIT_NOTIFIES;
         named.retain(|uid| {
             is_timely && self.people.get(id).is_none_or(|known| !known.contains(uid))
         });
@@ -64,6 +65,8 @@ impl RecentMentions {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::time::micros;
+
     use super::*;
 
     fn people(names: &str) -> BTreeSet<Uid> {
@@ -85,8 +88,8 @@ mod tests {
             (2, "bob noor", "noor"),
             (3, "", ""),
             (4, "bob noor", ""),
-            (EDIT_NOTIFIES_US + 1, "ann", "ann"),
-            (EDIT_NOTIFIES_US + 2, "cleo", ""),
+            (micros(EDIT_NOTIFIES) + 1, "ann", "ann"),
+            (micros(EDIT_NOTIFIES) + 2, "cleo", ""),
         ] {
             let found = recent.added_by_edit(&id(1), (Ts(1), Ts(at)), people(named), Ts(at));
             assert_eq!(found, people(added), "at {at}");

@@ -1,9 +1,11 @@
 //! The requests `save` and `saved`: the messages that a user keeps for later.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_protocol::register::{MarkKind, MessageKey, Register};
 use chat_protocol::requests::SavedMessage;
+use chat_protocol::time::days;
 use chat_protocol::{ErrorCode, Refusal, RoomKey, Ts, Uid, answer, request};
 
 use crate::features::unread;
@@ -12,7 +14,7 @@ use crate::shared::Shared;
 use crate::store::{Reader, StoreError};
 
 const SAVED_MAX: usize = 1_000;
-const REMINDER_AHEAD_MAX_US: i64 = 5 * 366 * 86_400_000_000;
+const REMINDER_AHEAD_MAX: Duration = days(5 * 366);
 
 /// So many messages of the greatest size fit into a frame.
 const PAGE_MESSAGES: usize = 20;
@@ -24,7 +26,8 @@ pub(super) async fn save(
     let on = on != Some(false);
     let shared = Arc::clone(&context.shared);
     let uid = context.user.uid.clone();
-    if remind_at.is_some_and(|at| !(0..=REMINDER_AHEAD_MAX_US).contains(&(at.0 - shared.now().0))) {
+    let now = shared.now();
+    if remind_at.is_some_and(|at| !(now..=now + REMINDER_AHEAD_MAX).contains(&at)) {
         return Err(Refusal::new(
             ErrorCode::BadFrame,
             "a reminder must be in the next five years",

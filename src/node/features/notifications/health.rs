@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Mutex;
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
+use std::time::Duration;
 
 use chat_common::lock::lock;
 use chat_protocol::extra_figures::NotifyFigures;
@@ -13,11 +14,11 @@ use chat_protocol::{Ts, Uid};
 
 use super::delivery::{Failure, FailureKind};
 
-/// A target that has failed for this many microseconds raises an alarm: five minutes. A service's restart takes less.
-const FAILING_ALARM_US: i64 = 300 * 1_000_000;
+/// A target that has failed for this long raises an alarm. A service's restart takes less.
+const FAILING_ALARM: Duration = Duration::from_mins(5);
 
-/// An alarm ends this many microseconds after the last failure: an hour.
-const ALARM_LASTS_US: i64 = 3600 * 1_000_000;
+/// An alarm ends this long after the last failure.
+const ALARM_LASTS: Duration = Duration::from_hours(1);
 
 /// Maximum alarms, because members choose the hosts.
 const ALARMS_MAX: usize = 5;
@@ -143,12 +144,12 @@ impl Health {
 
 impl Problem {
     fn is_recent(&self, now: Ts) -> bool {
-        now.0 - self.last.0 < ALARM_LASTS_US
+        now.since(self.last) < ALARM_LASTS
     }
 
     fn is_alarming(&self, now: Ts) -> bool {
         self.is_recent(now)
-            && (self.is_unauthorized || self.last.0 - self.since.0 >= FAILING_ALARM_US)
+            && (self.is_unauthorized || self.last.since(self.since) >= FAILING_ALARM)
     }
 }
 
@@ -160,20 +161,17 @@ mod tests {
     fn five_minutes_of_failures_raise_an_alarm_until_a_success_or_for_an_hour() {
         let health = Health::default();
         let id = Uid::parse("k7q2m4zt5a3c").unwrap();
-        let fail = |us| health.fail(&id, &id, "push.example", &Failure::unreachable(""), Ts(us));
-        assert!(fail(0) && !fail(FAILING_ALARM_US - 1));
-        assert!(health.alarms(Ts(FAILING_ALARM_US)).is_empty());
-        fail(FAILING_ALARM_US);
+        let fail = |at| health.fail(&id, &id, "push.example", &Failure::unreachable(""), at);
+        let due = Ts(0) + FAILING_ALARM;
+        assert!(fail(Ts(0)) && !fail(due.just_before()));
+        assert!(health.alarms(due).is_empty());
+        fail(due);
         assert_eq!(
-            health.alarms(Ts(FAILING_ALARM_US))[0].text,
+            health.alarms(due)[0].text,
             "notifications through push.example fail for 1 device or address: cannot be reached"
         );
-        assert!(
-            health
-                .alarms(Ts(FAILING_ALARM_US + ALARM_LASTS_US))
-                .is_empty()
-        );
+        assert!(health.alarms(due + ALARM_LASTS).is_empty());
         health.succeed(&id);
-        assert!(health.alarms(Ts(FAILING_ALARM_US)).is_empty());
+        assert!(health.alarms(due).is_empty());
     }
 }

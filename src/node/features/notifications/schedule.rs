@@ -19,7 +19,7 @@ use chat_protocol::{MessageId, Origin, RoomKey, Seq, Ts, Uid};
 
 use self::attempt::{Attempt, Outcome};
 use super::waits::{MAIL_PATIENCE, Waits};
-use crate::job_order::{Candidates, JobOrder, Order, Turns, after};
+use crate::job_order::{Candidates, JobOrder, Order, Turns};
 
 /// Maximum notes. Beyond it, the oldest tenth is dropped.
 const NOTES_MAX: usize = 100_000;
@@ -180,9 +180,9 @@ impl Schedule {
         queue.ready = queue.ready.filter(|_| queue.oldest() == oldest);
         queue.not_before = queue.not_before.max(attempt.not_before);
         queue.missed_before = match attempt.outcome {
-            Outcome::Failed(pause) => after(now, pause),
+            Outcome::Failed(pause) => now + pause,
             // In the first half of its turn, a request still ends before the next node's begins.
-            _ => Ts(now.0 - turn.as_micros() as i64 / 2),
+            _ => now - turn / 2,
         };
         queue.backoff = match attempt.outcome {
             Outcome::Failed(_) | Outcome::Held => Some(attempt.backoff),
@@ -200,15 +200,15 @@ impl Schedule {
     fn readiness(&self, key: &QueueKey, entry: &Entry, present_at: Ts, now: Ts) -> Result<Ts, Ts> {
         let waits = &self.waits;
         if key.room.is_none() {
-            return Ok(after(entry.note.ts.min(entry.noted), waits.mail).max(entry.noted));
+            return Ok((entry.note.ts.min(entry.noted) + waits.mail).max(entry.noted));
         }
-        let earliest = after(entry.noted, waits.idle);
-        let latest = after(entry.noted, waits.active).max(earliest);
+        let earliest = entry.noted + waits.idle;
+        let latest = (entry.noted + waits.active).max(earliest);
         if now < earliest {
             Err(earliest)
         } else if now < latest && present_at == now {
             let pause = (waits.turn / LOOKS_PER_TURN).max(Duration::from_millis(10));
-            Err(after(now, pause).min(latest))
+            Err((now + pause).min(latest))
         } else {
             Ok(present_at.clamp(earliest, latest))
         }

@@ -4,6 +4,7 @@
 //! a room without an event goes into its key, and makes the node send the room again.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use chat_protocol::requests::offline_copy::{
     CopiedRoom, CopyPage, CopyScope, EXPIRY_DAYS, NEWEST_MAX, PINS_MAX, ROOMS_MAX, SAVED_MAX,
@@ -12,7 +13,7 @@ use chat_protocol::requests::offline_copy::{
 use chat_protocol::requests::restore::{BackupCoverage, Restore};
 use chat_protocol::retired::EpochDay;
 use chat_protocol::server::Message;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::{DAY, days, micros};
 use chat_protocol::{
     ErrorCode, Refusal, RoomKey, RoomRef, ServerFrame, Ts, Uid, VersionVector, request,
 };
@@ -32,7 +33,7 @@ const WHOLE_ROOM_BYTES_MIN: usize = PAGE_BYTES * 2 / 3;
 
 /// A key lasts a week at most. That also removes messages which the chat has lost without noticing, as when its disk
 /// was set back to a snapshot.
-const KEY_LIFE_US: i64 = 7 * 86_400_000_000;
+const KEY_LIFE: Duration = days(7);
 
 struct WantedRoom {
     room: RoomKey,
@@ -147,7 +148,7 @@ fn backup_coverage(shared: &Shared) -> BackupCoverage {
 
 /// Returns `None` if there is nobody, or if the devices' lists of lost messages have expired.
 fn erased_since_restore(shared: &Shared) -> Option<Vec<Uid>> {
-    let oldest = Ts(shared.now().0 - i64::from(EXPIRY_DAYS) * DAY_US);
+    let oldest = shared.now() - EXPIRY_DAYS * DAY;
     shared.accounts.read(|accounts| {
         let restore = accounts
             .team
@@ -364,8 +365,8 @@ impl Snapshot<'_> {
             .as_bytes(),
         );
         // Each key expires at another time of the week.
-        let week =
-            (shared.now().0 + KEY_LIFE_US / 256 * i64::from(state.as_bytes()[0])) / KEY_LIFE_US;
+        let stagger = KEY_LIFE / 256 * u32::from(state.as_bytes()[0]);
+        let week = (shared.now() + stagger).0 / micros(KEY_LIFE);
         let kind = self.broadcasts.as_ref().map_or(String::new(), |all| {
             let hash = blake3::hash(format!("{:?}", all.get(&wanted.room)).as_bytes());
             format!("{}t", &hash.to_hex()[..6])

@@ -50,7 +50,9 @@ pub(super) fn newest(
     for messages in [&mut own, &mut replies] {
         messages.sort_by_key(|message| Reverse((message.ts, message.origin.clone(), message.seq)));
     }
-    let from = own.get(NEWEST_MAX).map_or(Ts(0), |left| Ts(left.ts.0 + 1));
+    let from = own
+        .get(NEWEST_MAX)
+        .map_or(Ts(0), |left| left.ts.just_after());
     let newest_replies = replies.into_iter().take(REPLIES_MAX);
     own.extend(newest_replies);
     own.retain(|message| message.ts >= from);

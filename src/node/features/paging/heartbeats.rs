@@ -23,7 +23,6 @@ use crate::features::paging::on_call::silent_since;
 use crate::features::paging::pages::Addressees;
 use crate::features::paging::pages::forgotten_alerts;
 use crate::features::paging::ringing::rhythm::end_of_first_hour;
-use crate::job_order::after;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 use crate::shared::own_messages::nonce_of;
@@ -153,10 +152,8 @@ impl Heartbeats {
             .or_insert((watched.last, Instant::now()))
             .1
             .elapsed();
-        let last = watched
-            .last
-            .min(Ts(now.0 - unchanged_for.as_micros() as i64));
-        let due = after(last, period);
+        let last = watched.last.min(now - unchanged_for);
+        let due = last + period;
         let has_turn = |due| shared.job_order().has_turn(due, waits.turn, now);
 
         // This also ends a page from the other side of a partition. A node that only lags behind ends none.

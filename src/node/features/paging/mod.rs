@@ -32,6 +32,7 @@ use chat_protocol::fact::{Change, Fact};
 use chat_protocol::health::{Alarm, PagingNews};
 use chat_protocol::register::alerts::AlertGroup;
 use chat_protocol::soft::SoftRow;
+use chat_protocol::time::SteadyTime;
 use chat_protocol::{MessageId, Refusal, RoomKey, Ts, Uid};
 
 pub(crate) use self::admin::fields::{DAY_S, DAYS_DEFAULT, ESCALATE_DEFAULT_S, duration_text};
@@ -63,7 +64,7 @@ pub(crate) struct PagingState {
     /// A task holds it from reading whether a message is a page until it has made it one, or resolved it.
     changing_pages: tokio::sync::Mutex<()>,
     /// For each app that is over a limit, the refusal and the steady time until which it holds.
-    recent_refusals: Mutex<HashMap<Uid, (Ts, Refusal)>>,
+    recent_refusals: Mutex<HashMap<Uid, (SteadyTime, Refusal)>>,
     unpaged: Mutex<Unpaged>,
     alerts: AlertState,
 }

@@ -13,7 +13,7 @@ use super::external_members::read_shared_rooms;
 use super::notices::persons;
 use crate::accounts::ALARMS_APP;
 use crate::accounts::facts::{Accounts, DeviceSignIn, has_prefix};
-use crate::accounts::tokens::TOKEN_VALID_US;
+use crate::accounts::tokens::TOKEN_VALID;
 use crate::handler::RequestContext;
 use crate::handler::pagination::{self, PAGE_ITEMS_MAX, Page};
 use crate::online::people::People;
@@ -208,7 +208,7 @@ fn guests(people: &People, accounts: &Accounts, now: Ts) -> Vec<Uid> {
     let names = &people.names;
     let presence = &people.presence;
     let is_offline_guest = |record: &&UserRecord| {
-        now.0 - record.last_seen.0 < TOKEN_VALID_US
+        now.since(record.last_seen) < TOKEN_VALID
             && accounts.is_guest(&record.uid)
             && !presence.is_here(&record.uid)
             && !names.is_script(&record.uid)

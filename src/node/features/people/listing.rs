@@ -1,10 +1,12 @@
 //! The requests `people` and `list_people`: members, guests and banned people, for administrators.
 
 use std::collections::HashSet;
+use std::time::Duration;
 
 use chat_protocol::accounts::PersonInfo;
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::sort_people;
+use chat_protocol::time::days;
 use chat_protocol::{Refusal, Ts, Uid, answer, request};
 
 use crate::accounts::facts::{Accounts, DeviceSignIn};
@@ -12,8 +14,8 @@ use crate::handler::Actor;
 use crate::handler::pagination::{self, PAGE_ITEMS_MAX, Page};
 use crate::shared::Shared;
 
-/// Microseconds for which a guest who has left stays in the list of people.
-const LISTED_US: i64 = 30 * 24 * 3600 * 1_000_000;
+/// The time for which a guest who has left stays in the list of people.
+const LISTED_FOR: Duration = days(30);
 
 /// Lists all members and apps, and the guests of the last 30 days.
 pub(super) async fn people(
@@ -113,7 +115,7 @@ fn listed_with(
         uids.into_iter().filter_map(info).collect()
     });
     let is_listed = |person: &PersonInfo| {
-        person.rank > Rank::Guest || person.app || now.0 - person.seen.0 <= LISTED_US
+        person.rank > Rank::Guest || person.app || now.since(person.seen) <= LISTED_FOR
     };
     found.retain(|person| is_listed(person) && matches(person));
     sort_people(&mut found);

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use chat_protocol::fact::{Author, Change, Rank};
 use chat_protocol::limits::MUTE_MINUTES_MAX;
-use chat_protocol::time_units::MINUTE_US;
+use chat_protocol::time::MINUTE;
 use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, Ts, Uid, answer, request};
 
 use crate::accounts::facts::Accounts;
@@ -67,7 +67,7 @@ pub(super) async fn mute(
     }
     let until = match minutes {
         0 => Ts(0),
-        minutes => Ts(now.0 + i64::from(minutes) * MINUTE_US),
+        minutes => now + minutes * MINUTE,
     };
     shared
         .decide(by, &why, vec![Change::Muted { uid, until, room }])

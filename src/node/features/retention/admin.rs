@@ -1,8 +1,8 @@
 //! Changes the retention of the chat or of a room.
 
-use chat_protocol::time_units::{DAY_US, HOUR_US};
+use chat_protocol::time::{DAY, HOUR};
 use chat_protocol::times::parse_days;
-use chat_protocol::{Refusal, RoomKey, RoomName, RoomRef, Ts, counted, request};
+use chat_protocol::{Refusal, RoomKey, RoomName, RoomRef, counted, request};
 
 use super::requests;
 use crate::handler::admin::{Admin, Attempt, Outcome, invalid, report, unchanged};
@@ -95,7 +95,7 @@ async fn deletes_messages(
     if present.is_some_and(|present| present <= days) {
         return Ok(false);
     }
-    let cutoff = Ts(shared.now().0 + HOUR_US - DAY_US * i64::from(days));
+    let cutoff = shared.now() + HOUR - days * DAY;
     let room = room.cloned().map(RoomKey::Room);
     let found = shared
         .store

@@ -112,7 +112,7 @@ fn awaits_deletions(shared: &Shared) -> bool {
     let is_catching_up =
         shared.started.elapsed() < DECIDER_FIRST || shared.store.has_fetched_backlog(DECIDER_FIRST);
     let is_awaited = |fact: &Fact| {
-        let is_recent = Duration::from_micros(now.0.abs_diff(fact.ts.0)) < DECIDER_FIRST;
+        let is_recent = now.abs_diff(fact.ts) < DECIDER_FIRST;
         fact.origin != own && (is_catching_up || is_recent)
     };
     shared

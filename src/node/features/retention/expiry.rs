@@ -57,7 +57,7 @@ fn check_pause(shared: &Shared) -> bool {
     // The clock has its own alarm.
     let lacks_facts = is_paused && shared.is_up_to_date(Need::TrustedTime);
     let since = shared.health.note_retention_pause(lacks_facts, now);
-    let seconds = since.map_or(0, |since| now.0.abs_diff(since.0) / 1_000_000);
+    let seconds = since.map_or(0, |since| now.abs_diff(since).as_secs());
     let alarm = (seconds > PAUSE_ALARM_S).then(|| {
         let time = duration(seconds);
         let nodes = shared.unconfirmed_nodes().join(", ");

@@ -1,17 +1,19 @@
 //! The limits on how long messages are kept: which are in force, and telling the people in a room about them.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_protocol::fact::{Change, Fact};
+use chat_protocol::time::days;
 use chat_protocol::{RoomKey, RoomName, ServerFrame, Ts, VersionVector, answer};
 
 use crate::accounts::facts::RetentionLimit;
 use crate::hub::{ChannelKey, RingLine};
 use crate::shared::Shared;
 
-/// A new limit waits until all nodes know it, because a node that is cut off may have demoted its author or set a longer
-/// limit. After this many microseconds, the limit applies anyway.
-const CONFIRMATION_MAX_US: i64 = 7 * 24 * 3600 * 1_000_000;
+/// A new limit waits until all nodes know it, because a node that is cut off may have demoted its author or set a
+/// longer limit. After this time, the limit applies anyway.
+const CONFIRMATION_MAX: Duration = days(7);
 
 /// Returns the frame that states the limit of a room, or of the whole chat. `label` is the room's name as the
 /// receiver sees it.
@@ -102,5 +104,5 @@ fn is_in_force(shared: &Shared, limit: &RetentionLimit, now: Ts) -> bool {
         shared.replicator().nodes_missing_facts(&fact).is_empty() && !lacks_their_facts
     };
     limit.at_once
-        || (now >= limit.begins() && (now.0 - ts.0 > CONFIRMATION_MAX_US || is_confirmed()))
+        || (now >= limit.begins() && (now.since(*ts) > CONFIRMATION_MAX || is_confirmed()))
 }

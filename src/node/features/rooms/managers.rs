@@ -5,12 +5,14 @@
 //! and the guest stays a manager too, in case they come back.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use chat_protocol::fact::{Change, RoomRole};
+use chat_protocol::time::days;
 use chat_protocol::{RoomName, Ts, Uid};
 
 use crate::accounts::facts::{Accounts, DeviceSignIn, PrivateRoomMember};
-use crate::accounts::tokens::TOKEN_VALID_US;
+use crate::accounts::tokens::TOKEN_VALID;
 use crate::online::people::People;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
@@ -18,9 +20,9 @@ use crate::shared::catching_up::Need;
 /// For this many seconds after its start, a node may not have heard yet when the other nodes last saw a guest.
 const LAST_SEEN_KNOWN_AFTER_S: u64 = 60;
 
-/// A room waits this many microseconds for an imported moderator whom nobody has claimed yet: three days, so
-/// that a move on a Friday appoints nobody. Meanwhile nobody can add people to the room.
-const IMPORTED_AWAITED_US: i64 = 3 * 24 * 3600 * 1_000_000;
+/// A room waits this long for an imported moderator whom nobody has claimed yet: three days, so that a move on a Friday
+/// appoints nobody. Meanwhile nobody can add people to the room.
+const IMPORTED_AWAITED: Duration = days(3);
 
 /// The reason that the room's audit log gives.
 const WHY: &str = "no moderator can get in";
@@ -71,7 +73,7 @@ pub(super) fn is_shut_out(shared: &Shared, room: &RoomName, uid: &Uid) -> bool {
 
 fn appointment(shared: &Shared, room: &RoomName) -> Option<Change> {
     let now = time_for_expiry(shared);
-    let awaited_since = Ts(shared.expiry_time().unwrap_or_default().0 - IMPORTED_AWAITED_US);
+    let awaited_since = shared.expiry_time().unwrap_or_default() - IMPORTED_AWAITED;
     let people = shared.lock_people();
     shared.accounts.read(|accounts| {
         let private = accounts
@@ -122,7 +124,7 @@ fn can_get_in(
         return !accounts.is_app(uid) && !accounts.is_removed(uid) && !accounts.is_external(uid);
     }
     let seen = people.names.last_seen(uid).unwrap_or_default();
-    let has_expired = now.is_some_and(|now| now.0 - seen.max(member.since).0 > TOKEN_VALID_US)
+    let has_expired = now.is_some_and(|now| now.since(seen.max(member.since)) > TOKEN_VALID)
         && !people.presence.is_here(uid);
     !has_expired && accounts.check_device(uid, DeviceSignIn::default()).is_ok()
 }

@@ -78,7 +78,7 @@ pub(crate) async fn read_membership(
         Ok(Stored {
             marker,
             own,
-            end: Ts(reader.newest_time(&key)?.0 + 1),
+            end: reader.newest_time(&key)?.just_after(),
             marks: reader.register(&Register::unread_marks(&uid, key))?,
         })
     };

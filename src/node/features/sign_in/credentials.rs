@@ -1,8 +1,9 @@
 //! `ways_in` and `end_access`: lists and revokes a member's credentials other than their devices.
 
+use std::time::Duration;
+
 use chat_protocol::fact::{Author, Change, TicketId, TicketPurpose};
 use chat_protocol::requests::{EndedInvitations, WayIn};
-use chat_protocol::time_units::MINUTE_US;
 use chat_protocol::{ErrorCode, Refusal, RoomKey, Uid, answer, request};
 
 use crate::accounts::facts::{Accounts, CredentialKind, Occasion, Ticket, app_ending, link_ending};
@@ -10,8 +11,8 @@ use crate::handler::pagination::{self, Page};
 use crate::handler::{Actor, RequestContext, forbidden, short_id, wait_for_confirmations};
 use crate::shared::Shared;
 
-/// `end_access` follows a new password within this many microseconds.
-const AFTER_PASSWORD_US: i64 = 10 * MINUTE_US;
+/// `end_access` follows a new password within this time.
+const AFTER_PASSWORD: Duration = Duration::from_mins(10);
 
 /// Maximum entries that the answer to `end_access` names.
 const NAMED_MAX: usize = 100;
@@ -93,7 +94,7 @@ fn all_endings(context: &RequestContext) -> Result<Vec<Change>, Refusal> {
     let now = context.shared.now();
     context.shared.accounts.read(|accounts| {
         if accounts.needs_new_password(Occasion::Secure, uid)
-            && now.0 - accounts.password_at(uid).0 > AFTER_PASSWORD_US
+            && now.since(accounts.password_at(uid)) > AFTER_PASSWORD
         {
             return Err(forbidden(
                 "choose a new password first, or whoever knows the current one can come back"

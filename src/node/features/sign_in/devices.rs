@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use chat_protocol::accounts::DeviceInfo;
 use chat_protocol::fact::{Author, Change, Rank};
-use chat_protocol::limits::{ABANDONED_DEVICE_SIGN_INS, DEVICE_IN_USE_US, DEVICES_MAX};
+use chat_protocol::limits::{ABANDONED_DEVICE_SIGN_INS, DEVICE_IN_USE, DEVICES_MAX};
 use chat_protocol::requests::devices_answer;
 use chat_protocol::soft::DeviceRecord;
 use chat_protocol::{ErrorCode, Refusal, Ts, Uid, answer, request};
@@ -48,7 +48,7 @@ pub(super) async fn make_room_for_device(
             continue;
         }
         if later_sign_ins >= ABANDONED_DEVICE_SIGN_INS
-            && device.last_seen.0 - signed_in_at.0 < DEVICE_IN_USE_US
+            && device.last_seen.since(signed_in_at) < DEVICE_IN_USE
             && !is_device_online(shared, &uid, signed_in_at)
         {
             let sign_out =
@@ -168,7 +168,7 @@ pub(super) async fn sign_out(
         let last = shared
             .accounts
             .read(|accounts| accounts.last_sign_out(&uid));
-        if u128::from(shared.now().0.abs_diff(last.0)) < SIGN_OUT_PAUSE.as_micros() {
+        if shared.now().abs_diff(last) < SIGN_OUT_PAUSE {
             tokio::time::sleep(SIGN_OUT_PAUSE).await;
         }
         let changes = signing_out(shared, &uid, Some(this)).await?;

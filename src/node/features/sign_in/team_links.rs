@@ -5,7 +5,7 @@ use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::{Author, Change, Rank, TicketId, TicketPurpose};
 use chat_protocol::limits::INVITATION_USES_MAX;
 use chat_protocol::requests::{InvitationAction, TeamInvitation};
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use chat_protocol::{Refusal, Ts, answer, request};
 
 use super::tickets::{CLICKED_CHARS, describe_ticket};
@@ -15,7 +15,7 @@ use crate::handler::{Actor, forbidden, hash, hash_of, random_code, wait_for_conf
 use crate::shared::Shared;
 
 /// Days for which the invitation for the whole team is valid.
-pub(super) const TEAM_INVITATION_DAYS: i64 = 30;
+pub(super) const TEAM_INVITATION_DAYS: u32 = 30;
 
 pub(super) async fn invitation(
     shared: &Shared,
@@ -41,7 +41,7 @@ pub(super) async fn invitation(
         changes.push(Change::Ticket {
             id: id.clone(),
             purpose: TicketPurpose::Invite { rooms: Vec::new() },
-            expires: Ts(shared.now().0 + TEAM_INVITATION_DAYS * DAY_US),
+            expires: shared.now() + TEAM_INVITATION_DAYS * DAY,
             uses: INVITATION_USES_MAX,
         });
         changes.push(Change::TeamInvitation { id, salt });
@@ -96,7 +96,7 @@ pub async fn owner_link(shared: &Shared) -> Result<TicketInfo, Refusal> {
         return Err(forbidden(message.to_owned()));
     }
     let code = random_code(CLICKED_CHARS)?;
-    let expires = Ts(shared.now().0 + DAY_US);
+    let expires = shared.now() + DAY;
     let id = TicketId::of_owner_link(&hash_of(shared, &code));
     let purpose = TicketPurpose::Invite { rooms: Vec::new() };
     let info = TicketInfo {

@@ -8,7 +8,7 @@ use chat_protocol::accounts::{NewTicket, TicketCode, TicketInfo};
 use chat_protocol::fact::{Author, Change, ExternalTerms, Rank, TicketId, TicketPurpose};
 use chat_protocol::limits::{INVITATION_DAYS_MAX, INVITATION_USES_MAX};
 use chat_protocol::password::Password;
-use chat_protocol::time_units::{DAY_US, MINUTE_US};
+use chat_protocol::time::{DAY, MINUTE};
 use chat_protocol::{ErrorCode, Refusal, RoomName, RoomRef, Ts, Uid, UserName, answer, request};
 
 use super::credentials::tell_of_team_link;
@@ -54,13 +54,13 @@ pub(crate) async fn make_with_terms(
     ticket: NewTicket,
     external: Option<ExternalTerms>,
 ) -> Result<TicketInfo, Refusal> {
-    let (purpose, valid_us, uses, chars) = match ticket {
+    let (purpose, valid_for, uses, chars) = match ticket {
         NewTicket::Device => {
             let Some((uid, _)) = actor.user.clone() else {
                 return Err(forbidden("a device needs a user".to_owned()));
             };
             let purpose = TicketPurpose::Device { uid };
-            (purpose, 10 * MINUTE_US, 1, TYPED_CHARS)
+            (purpose, 10 * MINUTE, 1, TYPED_CHARS)
         }
         NewTicket::Invite { rooms, days, uses } => {
             actor.require(Rank::Administrator, "invite people")?;
@@ -69,7 +69,7 @@ pub(crate) async fn make_with_terms(
             let rooms = Vec::from_iter(rooms.iter().map(|room| shared.access().log_name(room)));
             check_invitation_rooms(shared, &rooms)?;
             let purpose = TicketPurpose::Invite { rooms };
-            (purpose, i64::from(days) * DAY_US, uses, CLICKED_CHARS)
+            (purpose, days * DAY, uses, CLICKED_CHARS)
         }
         NewTicket::Password { user } => {
             actor.require(Rank::Administrator, "reset passwords")?;
@@ -93,13 +93,13 @@ pub(crate) async fn make_with_terms(
                     "{name} was imported, and has no account yet: the operator hands it over with chat import claim"
                 )));
             }
-            (TicketPurpose::Password { uid }, DAY_US, 1, CLICKED_CHARS)
+            (TicketPurpose::Password { uid }, DAY, 1, CLICKED_CHARS)
         }
     };
     store_ticket(
         shared,
         actor,
-        (purpose, valid_us, uses, chars),
+        (purpose, valid_for, uses, chars),
         "",
         external,
     )
@@ -112,8 +112,8 @@ pub(crate) async fn make_for_claim(
     uid: Uid,
     days: u32,
 ) -> Result<TicketInfo, Refusal> {
-    let valid_us = i64::from(from_one_to("days", days, INVITATION_DAYS_MAX)?) * DAY_US;
-    let ticket = (TicketPurpose::Password { uid }, valid_us, 1, CLICKED_CHARS);
+    let valid_for = from_one_to("days", days, INVITATION_DAYS_MAX)? * DAY;
+    let ticket = (TicketPurpose::Password { uid }, valid_for, 1, CLICKED_CHARS);
     store_ticket(
         shared,
         &Actor::at_machine(),
@@ -127,13 +127,13 @@ pub(crate) async fn make_for_claim(
 async fn store_ticket(
     shared: &Shared,
     actor: &Actor,
-    (purpose, valid_us, uses, chars): (TicketPurpose, i64, u32, usize),
+    (purpose, valid_for, uses, chars): (TicketPurpose, Duration, u32, usize),
     why: &str,
     external: Option<ExternalTerms>,
 ) -> Result<TicketInfo, Refusal> {
     let code = random_code(chars)?;
     let end_date = external.as_ref().and_then(|terms| terms.until);
-    let expires = Ts(shared.now().0 + valid_us).min(end_date.unwrap_or(Ts(i64::MAX)));
+    let expires = (shared.now() + valid_for).min(end_date.unwrap_or(Ts(i64::MAX)));
     let id = id_of(shared, &code);
     let change = Change::Ticket {
         id: id.clone(),

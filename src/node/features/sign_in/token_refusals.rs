@@ -4,7 +4,7 @@ use chat_protocol::requests::restore::Restore;
 use chat_protocol::{ErrorCode, Refusal, Ts};
 
 use crate::accounts::facts::SignedOut;
-use crate::accounts::tokens::{TOKEN_VALID_US, TokenUser};
+use crate::accounts::tokens::{TOKEN_VALID, TokenUser};
 use crate::shared::Shared;
 
 /// A client whose token this node cannot judge may try again after this many milliseconds.
@@ -46,7 +46,7 @@ pub(super) fn unless_revoked(
     };
     let is_unseen_guest = || {
         shared.lock_people().names.last_seen(&user.uid).is_none()
-            && shared.now().0.saturating_sub(user.issued_at.0) <= TOKEN_VALID_US
+            && shared.now().since(user.issued_at) <= TOKEN_VALID
     };
     match refusal.code {
         ErrorCode::BadToken if has_no_account && user.sign_in.password_at > Ts(0) => {

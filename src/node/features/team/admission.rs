@@ -8,12 +8,13 @@
 
 use std::cmp::Reverse;
 use std::sync::atomic::Ordering::Relaxed;
+use std::time::Duration;
 
 use chat_protocol::accounts::Access;
 use chat_protocol::bridge::handshake::Exposure;
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::version::{Version, WITH_INVITE_ONLY_DEFAULT};
-use chat_protocol::{ErrorCode, Refusal, Uid};
+use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
 use tokio::time::timeout;
 
 use super::info::set_reachable;
@@ -25,8 +26,8 @@ use crate::shared::catching_up::readiness::ALONE_WAIT;
 /// reachable keeps those who were seen last.
 const KEPT_GUESTS_MAX: usize = 1000;
 
-/// The clocks of two nodes may differ by this many microseconds without an alarm.
-const CLOCK_SKEW_US: i64 = 2_000_000;
+/// The clocks of two nodes may differ by this much without an alarm.
+const CLOCK_SKEW: Duration = Duration::from_secs(2);
 
 /// The decision about the chat's access that is not stored yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -96,7 +97,7 @@ pub(super) fn look_for_older_guests(shared: &Shared) {
             return false;
         };
         people.names.records().any(|user| {
-            (1..began_at.0 - CLOCK_SKEW_US).contains(&user.claimed_at.0)
+            (Ts(1)..began_at - CLOCK_SKEW).contains(&user.claimed_at)
                 && accounts.is_guest(&user.uid)
                 && !accounts.imported.has_had(&user.uid)
         })

@@ -141,7 +141,7 @@ pub(crate) fn reply_effect(
             .rows
             .push(Register::following_since().since_row(since));
     }
-    let replies = reader.thread_replies(&thread, ts..Ts(ts.0 + 1), usize::MAX)?;
+    let replies = reader.thread_replies(&thread, ts..ts.just_after(), usize::MAX)?;
     let reply = replies.iter().find(|reply| reply.id == *id);
     for uid in possible_followers(shared, reader, &thread)? {
         let filter = MessageFilter::of_user(shared, &uid);

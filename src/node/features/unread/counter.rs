@@ -8,10 +8,12 @@ use std::cell::{OnceCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::ops::{ControlFlow, Range};
 use std::rc::Rc;
+use std::time::Duration;
 
 use chat_protocol::limits::UNREAD_MAX;
 use chat_protocol::register::{Register, Switch, UnreadMarks};
 use chat_protocol::requests::{FirstUnread, Membership};
+use chat_protocol::time::days;
 use chat_protocol::{FIRST_ROOM, MessageId, Origin, RoomKey, RoomName, Seq, Ts, Uid};
 
 use crate::features::mentions::MessageFilter;
@@ -19,8 +21,8 @@ use crate::features::threads::{UserThread, following_since};
 use crate::shared::Shared;
 use crate::store::{HeldLogs, Reader, ScannedMessage, StoreError, Thread, UnreadLogs};
 
-/// A mention from outside of a membership counts for this many microseconds: 30 days.
-const OUTSIDE_MENTION_US: i64 = 30 * 24 * 3600 * 1_000_000;
+/// A mention from outside of a membership counts for this long.
+const OUTSIDE_MENTION: Duration = days(30);
 
 /// Maximum messages of a room that one count looks at. Nearly all of them may be the user's own, or ignored.
 const SCANNED_MAX: u32 = 20 * UNREAD_MAX;
@@ -133,7 +135,7 @@ impl Counter<'_> {
     }
 
     pub(super) fn rooms_to_count(&self) -> Result<Vec<RoomKey>, StoreError> {
-        let mut rooms = self.rooms_of_concern(Ts(self.shared.now().0 - OUTSIDE_MENTION_US))?;
+        let mut rooms = self.rooms_of_concern(self.shared.now() - OUTSIDE_MENTION)?;
         rooms.extend(self.direct_conversations()?);
         Ok(rooms)
     }
@@ -251,9 +253,7 @@ impl Counter<'_> {
             room: stored,
             membership,
             member_since,
-            outside_since: marks
-                .dismissed
-                .max(Ts(self.shared.now().0 - OUTSIDE_MENTION_US)),
+            outside_since: marks.dismissed.max(self.shared.now() - OUTSIDE_MENTION),
             unread,
             marks,
             last,

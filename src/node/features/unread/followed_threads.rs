@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 use std::rc::Rc;
+use std::time::Duration;
 
 use chat_markup::excerpt;
 use chat_protocol::requests::{ReplyExcerpt, ThreadState};
@@ -69,7 +70,7 @@ async fn change_thread(
             ThreadAction::Read => vec![own.register.read_row(message.ts)],
             ThreadAction::Follow(on) => {
                 // A choice has milliseconds, and must come after the messages that the user has seen.
-                let now = Ts(counter.shared.now().max(own.thread.last).0 + 1000);
+                let now = counter.shared.now().max(own.thread.last) + Duration::from_millis(1);
                 [
                     own.register.choice_rows(own.marks.choice.turned(now, on)),
                     vec![own.time_row()],
@@ -256,7 +257,7 @@ impl Counter<'_> {
         up_to: Ts,
     ) -> Result<Vec<SoftRow>, StoreError> {
         let mut threads: HashMap<MessageId, Rc<UserThread>> = HashMap::new();
-        let time = self.unread_from(state)?.1..Ts(up_to.0 + 1);
+        let time = self.unread_from(state)?.1..up_to.just_after();
         for id in self.reader.replies_in(&state.room, time)? {
             threads.extend(
                 self.thread(&state.room, &id)?

@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 
 use chat_protocol::register::{MessageKey, Register};
 use chat_protocol::requests::Membership;
-use chat_protocol::{RoomKey, ServerFrame, Ts, Uid, answer, request};
+use chat_protocol::{RoomKey, ServerFrame, Uid, answer, request};
 
 use super::counter::{Counter, NEVER};
 use super::counts::with_counter;
@@ -80,7 +80,9 @@ pub(super) async fn mark_read(
                 )?);
                 read.push(room);
             } else {
-                rows.push(Register::unread_marks(uid, room).dismissed_row(Ts(counted.last.0 + 1)));
+                rows.push(
+                    Register::unread_marks(uid, room).dismissed_row(counted.last.just_after()),
+                );
             }
         }
         Ok((rows, read))
@@ -124,7 +126,7 @@ pub(super) async fn read_up_to(
         }
         if state.is_marked(last) {
             let mut next = None;
-            reader.scan_forward(&key, Ts(last.0 + 1)..NEVER, |message| {
+            reader.scan_forward(&key, last.just_after()..NEVER, |message| {
                 next = Some(message.ts);
                 Ok(ControlFlow::Break(()))
             })?;

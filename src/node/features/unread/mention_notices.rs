@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
 
 use chat_markup::Mentions;
 use chat_protocol::register::Register;
@@ -24,9 +25,9 @@ use crate::store::{Committed, Outcome, Reader, StoreError, UpdateKind};
 /// Maximum messages that wait. Beyond it, all watchers are told to ask for their counts again.
 const QUEUE_MAX: usize = 1024;
 
-/// A message that arrives later than this many microseconds, for example after a partition, has not found the people
-/// online who are now, and its author has moved on.
-const FRESH_US: i64 = 60_000_000;
+/// A message that arrives later than this, for example after a partition, has not found the people online who are now,
+/// and its author has moved on.
+const FRESH_FOR: Duration = Duration::from_mins(1);
 
 /// A message that can notify somebody, or has stopped doing so.
 struct Candidate {
@@ -155,7 +156,7 @@ fn ignores(shared: &Shared, uid: &Uid, author: &Uid) -> bool {
 }
 
 fn tell_of_uncalled(shared: &Shared, room: &RoomKey, message: &Message) {
-    let is_fresh = shared.now().0 - message.edited.unwrap_or(message.ts).0 < FRESH_US;
+    let is_fresh = shared.now().since(message.edited.unwrap_or(message.ts)) < FRESH_FOR;
     let text = message
         .text
         .as_deref()
@@ -268,7 +269,7 @@ async fn notify_in_room(
         shared.tell_watchers([uid], notice);
     }
     let text = message.text.as_deref().unwrap_or_default();
-    if Mentions::of(text, &[], &[]).here && shared.now().0 - message.ts.0 < FRESH_US {
+    if Mentions::of(text, &[], &[]).here && shared.now().since(message.ts) < FRESH_FOR {
         record_here(shared, &room, &message.uid, message.ts).await;
     }
 }

@@ -2,7 +2,9 @@
 
 use std::cmp::Reverse;
 use std::ops::{ControlFlow, Range};
+use std::time::Duration;
 
+use chat_protocol::time::days;
 use chat_protocol::{MessageId, RoomKey, Ts, answer, request};
 
 use super::counter::{Counter, NEVER, ReadState};
@@ -14,9 +16,8 @@ use crate::store::{Page, ScannedMessage, StoreError};
 /// Messages on a page.
 const PAGE_MESSAGES: usize = 50;
 
-/// The search goes back in steps, of which the first is this many microseconds long: a day. Each further one is twice as
-/// long.
-const FIRST_STEP_US: i64 = 24 * 3600 * 1_000_000;
+/// The search goes back in steps, of which the first is this long. Each further one is twice as long.
+const FIRST_STEP: Duration = days(1);
 
 /// A step is cut short when it has looked at this many messages of one room, and a page ends when all steps have looked
 /// at ten times as many. So a request ends soon even for somebody whom nobody mentions.
@@ -92,12 +93,12 @@ fn search(counter: &Counter<'_>, mut before: Ts) -> Result<(Vec<Found>, Ts), Sto
         found: Vec::new(),
         scanned: 0,
     };
-    let mut step = FIRST_STEP_US;
+    let mut step = FIRST_STEP;
     while before > Ts(0)
         && search.found.len() < PAGE_MESSAGES
         && search.scanned + THREAD_MESSAGE_COST * counter.thread_messages_read() < SCANNED_MAX
     {
-        let mut from = Ts((before.min(counter.shared.now()).0 - step).max(0));
+        let mut from = (before.min(counter.shared.now()) - step).max(Ts(0));
         for state in &states {
             from = search.in_room(state, from..before)?;
         }

@@ -3,8 +3,10 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::{ControlFlow, Range};
+use std::time::Duration;
 
 use chat_protocol::register::MarkKind;
+use chat_protocol::time::days;
 use chat_protocol::{RoomKey, Ts};
 
 use super::counter::{Counter, NEVER, ReadState};
@@ -14,8 +16,8 @@ use crate::store::{ScannedMessage, StoreError, Thread};
 /// Maximum unread replies of one thread that a request reads.
 pub(super) const REPLIES_MAX: usize = 5_000;
 
-/// The list goes back in steps, of which the first is this many microseconds long: a day. Each further one is twice as long.
-const FIRST_STEP_US: i64 = 86_400_000_000;
+/// The list goes back in steps, of which the first is this long. Each further one is twice as long.
+const FIRST_STEP: Duration = days(1);
 
 /// Each room has the time in which the last replies of the wanted threads lie.
 type Rooms<'a> = BTreeMap<&'a RoomKey, (ReadState, Range<Ts>)>;
@@ -38,9 +40,9 @@ impl Counter<'_> {
         let participants = self.filter.participants();
         let newest = rooms.values().map(|(_, time)| time.end).max();
         let mut end = before.min(newest.unwrap_or_default());
-        let mut step = FIRST_STEP_US;
+        let mut step = FIRST_STEP;
         while end > Ts(0) {
-            let start = Ts((end.0 - step).max(0));
+            let start = (end - step).max(Ts(0));
             let mut threads = Vec::from_iter(
                 held.iter()
                     .filter(|thread| (start..end).contains(&thread.last))
@@ -145,7 +147,7 @@ impl Counter<'_> {
                 start..time.end.min(own.followed_time().end),
                 REPLIES_MAX,
             )? {
-                reader.scan_forward(room, reply.ts..Ts(reply.ts.0 + 1), |message| {
+                reader.scan_forward(room, reply.ts..reply.ts.just_after(), |message| {
                     if message.seq == reply.seq
                         && !self
                             .filter

@@ -1,4 +1,7 @@
+use std::time::Duration;
+
 use chat_protocol::health::NodeStatus;
+use chat_protocol::time::MINUTE;
 
 use super::*;
 
@@ -22,7 +25,7 @@ impl Cluster {
     fn new() -> Cluster {
         let mut nodes: Vec<Notices> = (0..3).map(|_| Notices::default()).collect();
         for node in &mut nodes {
-            node.begin(Ts(0), 60 * SECOND);
+            node.begin(Ts(0), MINUTE);
         }
         Cluster {
             nodes,
@@ -35,7 +38,7 @@ impl Cluster {
     fn run(&mut self, seconds: i64, alarms: &[Alarm]) {
         self.health.alarms = alarms.to_vec();
         for _ in 0..seconds {
-            self.health.time.0 += SECOND;
+            self.health.time += Duration::from_secs(1);
             let mut told: Vec<ToldAlarm> = Vec::new();
             for (turn, node) in self.nodes.iter_mut().enumerate() {
                 let notice = node.due(&self.health, Some(Duration::from_secs(15 * turn as u64)));

@@ -1,4 +1,5 @@
 use Presence::{Awaited, Down, Stopped, Up};
+use chat_protocol::time::MINUTE;
 
 use super::*;
 
@@ -37,7 +38,7 @@ impl Watcher {
             process: Some(1),
             ..node("n1", "a")
         };
-        watcher.roster.begin(watcher.now, 60 * SECOND);
+        watcher.roster.begin(watcher.now, MINUTE);
         watcher.see(up);
         watcher
     }
@@ -54,14 +55,14 @@ impl Watcher {
     }
 
     fn wait(&mut self, seconds: i64) {
-        self.now.0 += seconds * SECOND;
+        self.now = self.now.shifted(seconds * SECOND);
         self.roster.observe(&self.sighting, self.now);
     }
 
     fn restart(&mut self) {
         let saved = serde_json::to_string(&self.roster).unwrap();
         self.roster = serde_json::from_str(&saved).unwrap();
-        self.roster.begin(self.now, 60 * SECOND);
+        self.roster.begin(self.now, MINUTE);
         self.sighting.crashed.clear();
     }
 

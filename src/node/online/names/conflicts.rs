@@ -34,7 +34,7 @@ impl Names {
                 let record = UserRecord {
                     uid: face.uid.clone(),
                     name: self.free_name(&face.name, (&face.uid).into(), presence, now),
-                    claimed_at: Ts(now.0.max(face.named_at.0 + 1)),
+                    claimed_at: now.max(face.named_at.just_after()),
                     last_seen: now,
                 };
                 self.insert(record.clone());

@@ -25,6 +25,7 @@ mod text_mode_guests;
 use std::collections::{BTreeSet, HashMap};
 use std::net::IpAddr;
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_protocol::names::{NameKey, UserName};
 use chat_protocol::presence::{Face, UserRecord};
@@ -34,19 +35,18 @@ use smallvec::SmallVec;
 pub(crate) use self::owners::Owners;
 use super::presence::Presence;
 use crate::accounts::facts::{FormerUserRecords, ImportedPeople};
-use crate::accounts::tokens::{TOKEN_VALID_US, TokenUser};
+use crate::accounts::tokens::{TOKEN_VALID, TokenUser};
 
-/// How long a guest's name stays reserved after the guest goes offline, in microseconds. This is long enough for a
-/// reboot.
-pub const NAME_KEPT_US: i64 = 10 * 60 * 1_000_000;
+/// How long a guest's name stays reserved after the guest goes offline. This is long enough for a reboot.
+pub const NAME_KEPT: Duration = Duration::from_mins(10);
 
-/// To keep a brief session from reserving its user's name, the last-seen time is backdated by this many microseconds.
-/// Every node then treats the name as free, even if its clock is off.
-const BRIEF_SEEN_AGE_US: i64 = 2 * NAME_KEPT_US;
+/// To keep a brief session from reserving its user's name, the last-seen time is backdated by this much. Every node
+/// then treats the name as free, even if its clock is off.
+const BRIEF_SEEN_AGE: Duration = NAME_KEPT.saturating_mul(2);
 
-/// Microseconds between two updates of an online user's stored last-seen time. Every node stores each update, so the
+/// The time between two updates of an online user's stored last-seen time. Every node stores each update, so the
 /// interval is multiplied by the thousands of users online.
-pub const SEEN_INTERVAL_US: i64 = 60 * 1_000_000;
+pub const SEEN_INTERVAL: Duration = Duration::from_mins(1);
 
 /// Maximum users in memory, about 60 MB. Beyond this number, the users who were seen longest ago are removed.
 pub const RECORDS_MAX: usize = 200_000;
@@ -129,7 +129,7 @@ impl Names {
     /// user.
     pub fn rename(&mut self, uid: &Uid, name: UserName, now: Ts) -> Option<UserRecord> {
         let mut record = self.users.get(uid)?.record.clone();
-        record.claimed_at = Ts(now.0.max(record.claimed_at.0 + 1));
+        record.claimed_at = now.max(record.claimed_at.just_after());
         record.name = name;
         self.insert(record.clone());
         Some(record)
@@ -203,8 +203,8 @@ impl Names {
             // still reserved, because brief sessions get tokens too. So this uses the node's stored last-seen time.
             Stay::Brief => self.last_seen(uid).unwrap_or(record.last_seen),
         };
-        let lapsed = now.0 - last_seen.0 > NAME_KEPT_US && !presence.is_here(uid);
-        let later = Ts(now.0.max(record.claimed_at.0 + 1));
+        let lapsed = now.since(last_seen) > NAME_KEPT && !presence.is_here(uid);
+        let later = now.max(record.claimed_at.just_after());
         match wanted.filter(|_| !self.members.contains_key(uid)) {
             Some(name) if *name != record.name => {
                 self.check_free_for(by, name, presence, now)?;
@@ -311,7 +311,7 @@ impl Names {
     /// scripts.
     pub fn is_script(&self, uid: &Uid) -> bool {
         let was_brief = |known: &KnownUser| {
-            known.record.claimed_at.0 - known.record.last_seen.0 == BRIEF_SEEN_AGE_US
+            known.record.claimed_at.since(known.record.last_seen) == BRIEF_SEEN_AGE
         };
         self.users.get(uid).is_some_and(was_brief)
     }
@@ -348,7 +348,7 @@ impl Names {
     /// Updates the last-seen time of all online users. Call it every few seconds. Returns the records that the caller
     /// must store: those of this node's users whose name has changed or whose stored time is too old.
     pub fn seen(&mut self, presence: &Presence, now: Ts) -> Vec<UserRecord> {
-        let interval_us = SEEN_INTERVAL_US * presence.thousands_online() as i64;
+        let interval = SEEN_INTERVAL * presence.thousands_online() as u32;
         let mut due = Vec::new();
         for face in presence.faces() {
             let mut record = record_of(face);
@@ -366,7 +366,7 @@ impl Names {
                 let merged = self.users.get(&face.uid).map(|known| known.record.clone());
                 self.insert(merged.unwrap_or(record));
             }
-            let stale = renamed || now.0 - stored_seen.0 >= interval_us;
+            let stale = renamed || now.since(stored_seen) >= interval;
             if stale
                 && presence.is_local(&face.uid)
                 && let Some(known) = self.users.get_mut(&face.uid)
@@ -394,7 +394,7 @@ impl Names {
             .collect();
         absent.sort_unstable();
         let excess = self.users.len().saturating_sub(records_max);
-        let old = absent.partition_point(|(seen, _)| now.0 - seen.0 > TOKEN_VALID_US);
+        let old = absent.partition_point(|(seen, _)| now.since(*seen) > TOKEN_VALID);
         absent.truncate(excess.max(old));
         for (_, uid) in &absent {
             self.remove(uid);
@@ -421,7 +421,7 @@ impl Names {
             && *name != record.name
         {
             record.name = name.clone();
-            record.claimed_at = Ts(record.claimed_at.0 + 1);
+            record.claimed_at = record.claimed_at.just_after();
         }
         record
     }
@@ -433,7 +433,7 @@ impl Names {
         if self.members.contains_key(uid) {
             return now;
         }
-        let briefly = Ts(now.0 - BRIEF_SEEN_AGE_US);
+        let briefly = now - BRIEF_SEEN_AGE;
         self.last_seen(uid)
             .map_or(briefly, |seen| seen.max(briefly))
     }
@@ -452,7 +452,7 @@ impl Names {
         let kept = |known: &KnownUser| {
             known.record.uid != *by.uid
                 && (known.text_mode_address.is_none() || known.text_mode_address != by.from)
-                && now.0 - known.record.last_seen.0 <= NAME_KEPT_US
+                && now.since(known.record.last_seen) <= NAME_KEPT
                 && !is_outdated(&known.record, presence)
         };
         let bearers = self.by_key.get(key).into_iter().flatten();
@@ -567,7 +567,7 @@ fn is_outdated(record: &UserRecord, presence: &Presence) -> bool {
 
 /// Returns whether the user has been offline for so long that all the user's tokens have expired.
 fn is_expired(record: &UserRecord, now: Ts) -> bool {
-    now.0 - record.last_seen.0 > TOKEN_VALID_US
+    now.since(record.last_seen) > TOKEN_VALID
 }
 
 /// Splits off a numeric suffix, and returns the base name and the next number to try: `alice-2` gives `("alice", 3)`.

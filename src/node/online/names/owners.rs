@@ -7,7 +7,7 @@ use chat_protocol::presence::UserRecord;
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, RoomName, Ts, Uid, UserName};
 
-use super::{BRIEF_SEEN_AGE_US, Names};
+use super::{BRIEF_SEEN_AGE, Names};
 use crate::accounts::facts::ImportedPeople;
 
 #[derive(Debug, Default)]
@@ -80,7 +80,7 @@ impl Names {
             uid: uid.clone(),
             name,
             claimed_at: now,
-            last_seen: Ts(now.0 - BRIEF_SEEN_AGE_US),
+            last_seen: now - BRIEF_SEEN_AGE,
         })
     }
 

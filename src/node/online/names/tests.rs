@@ -1,4 +1,7 @@
+use std::time::Duration;
+
 use chat_protocol::presence::LeaveReason;
+use chat_protocol::time::{SteadyTime, micros};
 
 use super::*;
 use crate::accounts::facts::DeviceSignIn;
@@ -6,6 +9,10 @@ use crate::online::presence::SessionId;
 
 const MINUTE: i64 = 60 * 1_000_000;
 const DAY: i64 = 24 * 60 * MINUTE;
+
+fn steady(us: i64) -> SteadyTime {
+    SteadyTime::after_start(Duration::from_micros(us.unsigned_abs()))
+}
 
 fn name(text: &str) -> UserName {
     UserName::parse(text).unwrap()
@@ -81,7 +88,7 @@ impl NodeFixture {
 
     fn receive_snapshot(&mut self, other: &NodeFixture, node: &str, now: i64) {
         for part in other.presence.our_snapshot() {
-            self.presence.snapshot(node, part, Ts(now));
+            self.presence.snapshot(node, part, steady(now));
         }
     }
 
@@ -491,7 +498,7 @@ fn exchange_snapshots(nodes: &mut [NodeFixture; 3], now: i64) {
                 let parts = nodes[from].presence.our_snapshot();
                 for part in parts {
                     let node = format!("n{}", from + 1);
-                    nodes[to].presence.snapshot(&node, part, Ts(now));
+                    nodes[to].presence.snapshot(&node, part, steady(now));
                 }
             }
         }
@@ -528,8 +535,11 @@ fn a_brief_session_cannot_take_a_name_used_or_reserved_by_another_user() {
     };
     taken(&mut node, 1);
     node.close(1, 2);
-    taken(&mut node, 2 + NAME_KEPT_US);
-    assert!(node.join_brief("bbbb", "alice", 3 + NAME_KEPT_US).is_ok());
+    taken(&mut node, 2 + micros(NAME_KEPT));
+    assert!(
+        node.join_brief("bbbb", "alice", 3 + micros(NAME_KEPT))
+            .is_ok()
+    );
 }
 
 #[test]

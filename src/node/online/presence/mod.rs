@@ -10,7 +10,7 @@
 //! exception is the `now` of [`Presence::away`]: nodes compare these times, so they come from the clock that is
 //! synchronized across the cluster.
 //!
-//! A node that shuts down does not call [`Presence::close`] for its sessions. So its users have [`NODE_SILENT_US_MAX`]
+//! A node that shuts down does not call [`Presence::close`] for its sessions. So its users have [`NODE_SILENT_MAX`]
 //! microseconds to reconnect to another node before anybody sees them leave.
 
 mod local;
@@ -23,6 +23,7 @@ mod user_rooms;
 
 use std::collections::HashMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_protocol::names::{NameKey, RoomName, UserName};
 use chat_protocol::presence::{
@@ -30,17 +31,18 @@ use chat_protocol::presence::{
     PresentUser, UserRecord,
 };
 use chat_protocol::server::UserInfo;
+use chat_protocol::time::SteadyTime;
 use chat_protocol::{Ts, Uid};
 use local::LocalSessions;
 pub use notice::Notice;
 pub use remote::Heard;
 use remote::RemoteNode;
 use roster::Roster;
-pub use roster::{BATCH_INTERVAL_US, BATCH_USERS_MAX, ONE_BY_ONE_MAX};
+pub use roster::{BATCH_INTERVAL, BATCH_USERS_MAX, ONE_BY_ONE_MAX};
 
-/// If a node sends nothing for this many microseconds, the other nodes treat its users as offline. The nodes check this
-/// at least once a second, so the users disappear within the 15 s that the protocol promises.
-pub const NODE_SILENT_US_MAX: i64 = 10_000_000;
+/// If a node sends nothing for this long, the other nodes treat its users as offline. The nodes check this at least
+/// once a second, so the users disappear within the 15 s that the protocol promises.
+pub const NODE_SILENT_MAX: Duration = Duration::from_secs(10);
 
 /// Maximum number of presence changes in one batch for the peers. A full batch encodes to about 100 KiB.
 pub const CHANGES_MAX: usize = 1000;
@@ -69,7 +71,7 @@ pub struct Presence {
     position: PresencePlace,
     /// Changes, such as a user who has joined a room, that wait to be sent to the other nodes.
     pending_changes: Vec<PresenceChange>,
-    silent_us_max: i64,
+    silent_max: Duration,
 }
 
 impl Presence {
@@ -86,13 +88,13 @@ impl Presence {
                 number: 0,
             },
             pending_changes: Vec::new(),
-            silent_us_max: NODE_SILENT_US_MAX,
+            silent_max: NODE_SILENT_MAX,
         }
     }
 
-    /// Sets how long another node may be silent before its users go offline, in microseconds; for tests.
-    pub fn with_silence(mut self, silent_us_max: i64) -> Presence {
-        self.silent_us_max = silent_us_max;
+    /// Sets how long another node may be silent before its users go offline; for tests.
+    pub fn with_silence(mut self, silent_max: Duration) -> Presence {
+        self.silent_max = silent_max;
         self
     }
 
@@ -150,7 +152,7 @@ impl Presence {
             return Vec::new();
         };
         face.away = on;
-        face.away_at = Ts(now.0.max(face.away_at.0 + 1));
+        face.away_at = now.max(face.away_at.just_after());
         self.update_face(&face)
     }
 
@@ -228,7 +230,12 @@ impl Presence {
 
     /// Receives one part of a snapshot of a peer's online users. Once the last part has arrived, the snapshot replaces
     /// the previous list of that peer's users.
-    pub fn snapshot(&mut self, node: &str, snapshot: PresenceSnapshot, now: Ts) -> Vec<Notice> {
+    pub fn snapshot(
+        &mut self,
+        node: &str,
+        snapshot: PresenceSnapshot,
+        now: SteadyTime,
+    ) -> Vec<Notice> {
         let mut notices = Vec::new();
         let known = remote_node(&mut self.remote, node, now);
         let faces = known.apply_snapshot(&mut self.roster, snapshot, &mut notices);
@@ -238,7 +245,7 @@ impl Presence {
 
     /// Applies a peer's next batch of presence changes. If an earlier batch is missing, nothing is applied, and the
     /// result tells the caller whether to request a full snapshot from the peer.
-    pub fn change(&mut self, node: &str, batch: PresenceChanges, now: Ts) -> Heard {
+    pub fn change(&mut self, node: &str, batch: PresenceChanges, now: SteadyTime) -> Heard {
         let mut notices = Vec::new();
         let known = remote_node(&mut self.remote, node, now);
         let faces = known.apply_changes(&mut self.roster, batch, &mut notices);
@@ -252,14 +259,14 @@ impl Presence {
     /// Records that the peer is alive. `place` is the sequence number of the peer's latest batch of presence changes,
     /// if known. Returns true if this node has missed a batch; the caller must then request a full snapshot from the
     /// peer.
-    pub fn heard(&mut self, node: &str, place: Option<PresencePlace>, now: Ts) -> bool {
+    pub fn heard(&mut self, node: &str, place: Option<PresencePlace>, now: SteadyTime) -> bool {
         let known = remote_node(&mut self.remote, node, now);
         place.is_some_and(|place| known.is_behind(place))
     }
 
     /// Records that the link to the peer was lost at the time `at`. The peer's users stay online until the peer has
     /// been silent for ten seconds; then `tick` removes them.
-    pub fn lost(&mut self, node: &str, at: Ts) {
+    pub fn lost(&mut self, node: &str, at: SteadyTime) {
         if let Some(known) = self.remote.get_mut(node) {
             known.link_lost(at);
         }
@@ -267,10 +274,10 @@ impl Presence {
 
     /// Removes the users of nodes that have been silent for too long, and returns leave notices for them. Also returns
     /// the batched presence notices that are due for large rooms. Call this once a second or more often.
-    pub fn tick(&mut self, now: Ts) -> Vec<Notice> {
+    pub fn tick(&mut self, now: SteadyTime) -> Vec<Notice> {
         let mut notices = Vec::new();
-        let silent_us_max = self.silent_us_max;
-        let silent = |known: &RemoteNode| now.0 - known.heard_at().0 >= silent_us_max;
+        let silent_max = self.silent_max;
+        let silent = |known: &RemoteNode| now.since(known.heard_at()) >= silent_max;
         for known in self.remote.values_mut().filter(|known| silent(known)) {
             known.clear(&mut self.roster, &mut notices);
         }
@@ -417,7 +424,7 @@ impl Presence {
 fn remote_node<'a>(
     remote: &'a mut HashMap<String, RemoteNode>,
     node: &str,
-    now: Ts,
+    now: SteadyTime,
 ) -> &'a mut RemoteNode {
     let known = remote
         .entry(node.to_owned())

@@ -3,12 +3,13 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
+use chat_protocol::Uid;
 use chat_protocol::names::RoomName;
 use chat_protocol::presence::{
     Face, LeaveReason, PresenceChange, PresenceChanges, PresencePlace, PresenceSnapshot,
     PresentUser,
 };
-use chat_protocol::{Ts, Uid};
+use chat_protocol::time::SteadyTime;
 
 use super::notice::Notice;
 use super::roster::Roster;
@@ -27,7 +28,7 @@ pub(super) struct RemoteNode {
     /// The sequence number of the last applied batch of the peer's presence changes; `None` until the first full
     /// snapshot of the peer's users has arrived.
     position: Option<PresencePlace>,
-    heard_at: Ts,
+    heard_at: SteadyTime,
     /// True from the request for a snapshot of the peer's users until the snapshot's last part arrives.
     snapshot_requested: bool,
     /// The users received so far for a snapshot that is still incomplete.
@@ -39,7 +40,7 @@ pub(super) struct RemoteNode {
 }
 
 impl RemoteNode {
-    pub(super) fn new(name: &str, now: Ts) -> RemoteNode {
+    pub(super) fn new(name: &str, now: SteadyTime) -> RemoteNode {
         RemoteNode {
             name: name.into(),
             position: None,
@@ -52,16 +53,16 @@ impl RemoteNode {
     }
 
     /// Returns when the other node last sent anything. If this is too long ago, the node counts as lost.
-    pub(super) fn heard_at(&self) -> Ts {
+    pub(super) fn heard_at(&self) -> SteadyTime {
         self.heard_at
     }
 
-    pub(super) fn set_heard_at(&mut self, at: Ts) {
+    pub(super) fn set_heard_at(&mut self, at: SteadyTime) {
         self.heard_at = at;
     }
 
     /// Records that the link to the peer is lost, and discards any partly received snapshot.
-    pub(super) fn link_lost(&mut self, at: Ts) {
+    pub(super) fn link_lost(&mut self, at: SteadyTime) {
         self.heard_at = self.heard_at.min(at);
         self.snapshot_requested = false;
         self.snapshot_parts.clear();

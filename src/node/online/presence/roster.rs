@@ -3,12 +3,14 @@
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
+use std::time::Duration;
 
+use chat_protocol::Uid;
 use chat_protocol::limits::ROOM_USERS_LISTED;
 use chat_protocol::names::{NameKey, RoomName};
 use chat_protocol::presence::{Face, LeaveReason};
 use chat_protocol::server::UserInfo;
-use chat_protocol::{Ts, Uid};
+use chat_protocol::time::SteadyTime;
 use smallvec::SmallVec;
 
 use self::online_user::{NodeReports, OnlineUser};
@@ -23,8 +25,8 @@ mod room_users;
 /// Larger rooms get such changes in batches.
 pub const ONE_BY_ONE_MAX: usize = ROOM_USERS_LISTED;
 
-/// Shortest time between two batches of presence changes for the same room, in microseconds.
-pub const BATCH_INTERVAL_US: i64 = 1_000_000;
+/// Shortest time between two batches of presence changes for the same room.
+pub const BATCH_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Maximum number of users in one batch of presence changes for a room; the others wait for the next batch. Even with
 /// the longest names, a batch stays far below the size limit for a frame.
@@ -155,7 +157,7 @@ impl Roster {
     }
 
     /// Appends to `notices` the batches of presence changes that large rooms must get now.
-    pub(super) fn take_batches(&mut self, now: Ts, notices: &mut Vec<Notice>) {
+    pub(super) fn take_batches(&mut self, now: SteadyTime, notices: &mut Vec<Notice>) {
         let due = |room: &RoomName| {
             self.rooms
                 .get(room)

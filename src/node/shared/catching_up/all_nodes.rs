@@ -27,7 +27,7 @@ impl Shared {
     /// `unavailable`, with the names of the nodes that are missing.
     pub(crate) async fn sync_with_all_nodes(&self) -> Result<(), Refusal> {
         let unavailable = |why| Err(Refusal::new(ErrorCode::Unavailable, why));
-        let asked_at = self.started.elapsed();
+        let asked_at = self.steady();
         let origin = self.store.origin();
         let own_seq = self.store.held().get(&origin);
         let mut awaited: BTreeMap<String, Option<VersionVector>> = self
@@ -50,7 +50,7 @@ impl Shared {
             if awaited.is_empty() {
                 break;
             }
-            if self.started.elapsed() - asked_at >= self.timer(SYNC_WAIT) {
+            if self.steady().since(asked_at) >= self.timer(SYNC_WAIT) {
                 let names = Vec::from_iter(awaited.into_keys()).join(", ");
                 return unavailable(format!(
                     "{} cannot exchange messages with {names}",

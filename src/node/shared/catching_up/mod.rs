@@ -214,7 +214,7 @@ impl Shared {
         !self.catch_up.has_built_in_engine()
             || self
                 .lock_compared_progress()
-                .up_to_date_as_of(self.started.elapsed())
+                .up_to_date_as_of(self.steady())
                 .is_some()
     }
 

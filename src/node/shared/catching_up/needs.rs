@@ -8,6 +8,7 @@ use chat_common::lock::lock;
 use chat_common::ticks;
 use chat_common::timers::Timer;
 use chat_protocol::health::Backlog;
+use chat_protocol::time::SteadyTime;
 use chat_protocol::{Origin, Ts, VersionVector};
 
 use super::progress::{Announcement, OwnState, PeerLink, Progress};
@@ -103,7 +104,7 @@ impl Knowledge for Shared {
 /// The database and the files are watched separately, so that the progress of one does not hide a stall of the other.
 #[derive(Default)]
 pub(super) struct Stalls {
-    database: LastChange<(Option<Duration>, Backlog)>,
+    database: LastChange<(Option<SteadyTime>, Backlog)>,
     files: LastChange<(Option<Instant>, u64)>,
 }
 
@@ -146,16 +147,14 @@ impl Shared {
         if self.lock_progress().is_filled() {
             return false;
         }
-        let is_filling = self
-            .lock_compared_progress()
-            .is_filling(self.started.elapsed());
+        let is_filling = self.lock_compared_progress().is_filling(self.steady());
         is_filling && self.backlog().is_some_and(|backlog| !backlog.is_stuck)
     }
 
     /// Returns `None` with an engine that is not built in, because it does not pass on what the peers have.
     pub(crate) fn backlog(&self) -> Option<Backlog> {
         let files = self.files().backlog();
-        let now = self.started.elapsed();
+        let now = self.steady();
         let progress = self.lock_compared_progress();
         let as_of = progress.up_to_date_as_of(now);
         let missing = progress.missing();
@@ -171,7 +170,7 @@ impl Shared {
                 .max(of_files)
         };
         let lag = as_of.zip(files.complete_as_of);
-        let lag = lag.map(|(database, files)| now.saturating_sub(database).max(files.elapsed()));
+        let lag = lag.map(|(database, files)| now.since(database).max(files.elapsed()));
         let is_known = self.catch_up.has_built_in_engine() || self.replicator().nodes().is_empty();
         is_known.then(|| Backlog {
             lag_ms: lag.map(|lag| lag.as_millis() as u64),
@@ -183,8 +182,7 @@ impl Shared {
     }
 
     pub(crate) fn hear_announcement(&self, link: PeerLink, name: &str, news: Announcement<'_>) {
-        self.lock_progress()
-            .hear(self.started.elapsed(), link, name, news);
+        self.lock_progress().hear(self.steady(), link, name, news);
     }
 
     pub(crate) fn note_soft_rows_stored(&self, peer: &Origin, rev: u64) {
@@ -208,7 +206,7 @@ impl Shared {
 
     pub(super) fn lock_progress(&self) -> MutexGuard<'_, Progress> {
         let mut progress = lock(&self.catch_up.progress);
-        progress.heartbeat(self.started.elapsed(), self.clock.wall());
+        progress.heartbeat(self.steady(), self.clock.wall());
         progress
     }
 
@@ -227,7 +225,7 @@ impl Shared {
                 .for_each(|name| self.assume_announcement(name));
         }
         let mut progress = self.lock_progress();
-        progress.compare(self.started.elapsed(), own);
+        progress.compare(self.steady(), own);
         progress
     }
 

@@ -11,12 +11,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use chat_protocol::health::Backlog;
+use chat_protocol::time::SteadyTime;
 use chat_protocol::{Origin, Ts, VersionVector};
 
 use crate::support::injected_faults::{InjectedFault, is_injected};
-
-/// Time since the node's start.
-type Moment = Duration;
 
 /// A longer time between two heartbeats means that the process was paused.
 const PAUSE_MIN: Duration = Duration::from_secs(3);
@@ -70,9 +68,9 @@ pub(crate) struct Progress {
     /// The events that each node had announced when its link ended.
     lost: BTreeMap<String, VersionVector>,
     /// The last heartbeat, also by the machine's clock.
-    heartbeat: Option<(Moment, Ts)>,
+    heartbeat: Option<(SteadyTime, Ts)>,
     /// Earlier announcements may be from before a pause.
-    trusted_from: Moment,
+    trusted_from: SteadyTime,
     /// How much longer jobs wait for the node to catch up. Only the time in which the process runs counts.
     wait_left: Duration,
     /// Jobs wait for these too, because nodes that were paused together may be a majority.
@@ -87,12 +85,12 @@ pub(crate) struct Progress {
 struct Peer {
     name: String,
     announced: Holdings,
-    events_at: Option<Moment>,
-    state_at: Option<Moment>,
+    events_at: Option<SteadyTime>,
+    state_at: Option<SteadyTime>,
     stored_soft_rev: u64,
-    goal: Option<(Moment, Holdings)>,
+    goal: Option<(SteadyTime, Holdings)>,
     /// This node has all that the peer had announced by this time.
-    reached: Option<Moment>,
+    reached: Option<SteadyTime>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -110,11 +108,11 @@ impl Progress {
 
     /// Call this every second, and before each question: after a pause, an overdue job may be the first to
     /// run. Only the machine's clock, `wall`, goes on while the machine is suspended.
-    pub(crate) fn heartbeat(&mut self, now: Moment, wall: Ts) {
+    pub(crate) fn heartbeat(&mut self, now: SteadyTime, wall: Ts) {
         let (last, last_wall) = self.heartbeat.replace((now, wall)).unwrap_or((now, wall));
         // A clock that was set back may hide a suspension, so a step back counts as a pause too.
-        let by_wall = Duration::from_micros(wall.0.abs_diff(last_wall.0));
-        let passed = now.saturating_sub(last);
+        let by_wall = wall.abs_diff(last_wall);
+        let passed = now.since(last);
         if passed.max(by_wall) < PAUSE_MIN || is_injected(InjectedFault::OverlooksPauses) {
             self.wait_left = self.wait_left.saturating_sub(passed);
             return;
@@ -128,7 +126,13 @@ impl Progress {
         }
     }
 
-    pub(crate) fn hear(&mut self, now: Moment, link: PeerLink, name: &str, news: Announcement<'_>) {
+    pub(crate) fn hear(
+        &mut self,
+        now: SteadyTime,
+        link: PeerLink,
+        name: &str,
+        news: Announcement<'_>,
+    ) {
         let peer = self.peers.entry(link).or_default();
         name.clone_into(&mut peer.name);
         match news {
@@ -162,7 +166,7 @@ impl Progress {
     }
 
     /// Checks the goals. The questions below are answered as of the last call.
-    pub(crate) fn compare(&mut self, now: Moment, own: OwnState) {
+    pub(crate) fn compare(&mut self, now: SteadyTime, own: OwnState) {
         for peer in self.peers.values_mut() {
             peer.compare(&own);
         }
@@ -188,7 +192,7 @@ impl Progress {
     }
 
     /// Returns the time by which the linked nodes had announced nothing that this one lacks.
-    pub(crate) fn up_to_date_as_of(&self, now: Moment) -> Option<Moment> {
+    pub(crate) fn up_to_date_as_of(&self, now: SteadyTime) -> Option<SteadyTime> {
         let heard = BTreeSet::from_iter(self.linked().map(|peer| &peer.name));
         let oldest = self.slowest().map_or(Some(now), |peer| peer.reached);
         oldest.filter(|_| heard.len() == self.own.linked.len())
@@ -198,7 +202,7 @@ impl Progress {
     pub(crate) fn events_announced_since(
         &self,
         name: &str,
-        since: Moment,
+        since: SteadyTime,
     ) -> Option<&VersionVector> {
         let since = since.max(self.trusted_from);
         let mut peers = self.peers.values();
@@ -237,7 +241,7 @@ impl Progress {
     }
 
     /// Returns whether the node is still fetching what it has missed before its start, or during a pause.
-    pub(crate) fn is_filling(&self, now: Moment) -> bool {
+    pub(crate) fn is_filling(&self, now: SteadyTime) -> bool {
         let is_far_ahead = |peer: &Peer| {
             let [events, facts, soft_rows] = peer.missing(&self.own);
             let changes = events + facts + if self.lacks_soft_rows { soft_rows } else { 0 };

@@ -4,6 +4,7 @@ use std::future;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::Poll;
+use std::time::Duration;
 
 use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
@@ -12,6 +13,7 @@ use chat_protocol::bridge::asks::{
     AddressProof, Ask, AskLine, ErasedUsers, OPEN_ASKS_MAX, encode_refusal, too_many_asks,
 };
 use chat_protocol::health::{AlarmCount, BridgeReport, BridgeStatus, ClusterView, Presence};
+use chat_protocol::time::days;
 use chat_protocol::{ErrorCode, Refusal};
 use tokio::task::JoinHandle;
 
@@ -19,8 +21,8 @@ use super::link::BridgeLink;
 use crate::features::{paging, sign_in};
 use crate::shared::Shared;
 
-/// The own name of a bridge that is gone may pass to a stranger, so browsers lose it after this many microseconds: a week.
-const NAME_KEPT_US: i64 = 7 * 86_400_000_000;
+/// The own name of a bridge that is gone may pass to a stranger, so browsers lose it after this time.
+const NAME_KEPT: Duration = days(7);
 
 /// The number of a question, and the task that answers it. A task of its own goes on while the link's output is full,
 /// and so never holds a lock for long.
@@ -114,7 +116,7 @@ async fn cluster_view(shared: &Shared, fresh: bool) -> ClusterView {
     }
     let health = lock(&shared.health.latest).clone();
     let is_recent = |bridge: &&BridgeStatus| {
-        bridge.state == Presence::Up || health.time.0 - bridge.since.0 < NAME_KEPT_US
+        bridge.state == Presence::Up || health.time.since(bridge.since) < NAME_KEPT
     };
     let named = health.bridges.iter().filter(is_recent);
     ClusterView {

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use chat_protocol::time::MINUTE;
 use futures_util::{SinkExt, StreamExt};
 use serde_json::{Value, json};
 use tokio::net::TcpStream;
@@ -191,7 +192,7 @@ async fn a_second_connection_takes_over_when_the_first_is_gone() {
 
 #[tokio::test]
 async fn a_bot_gets_a_long_backlog_in_order_and_nothing_from_before_its_ten_minutes() {
-    let node = node_in_the_past(11 * 60_000_000).await;
+    let node = node_in_the_past(11 * MINUTE).await;
     let mut ann = ranked(&node, "ann", "member").await;
     ann.join("ops").await;
     let robot = Api::of_new_app(&mut ann, node.node.listen, "robot", true).await;

@@ -4,13 +4,14 @@ use std::time::Duration;
 
 use chat_node::config::PeerPort;
 use chat_node::{Node, Tuning};
+use chat_protocol::time::{DAY, micros};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::time::sleep;
 
 use super::{member, sign_in, status_wait};
 use crate::support::cluster::{history, wait_until};
-use crate::support::people::{DAY_US, accepted, at_shell};
+use crate::support::people::{accepted, at_shell};
 use crate::support::programs::Workspace;
 use crate::support::push_service::Service;
 use crate::support::{Client, config, test_secret};
@@ -66,7 +67,7 @@ impl Machine {
             search: false,
         });
         let tuning = Tuning {
-            clock_error_us: (day - 50) * DAY_US,
+            clock_error_us: (day - 50) * micros(DAY),
             ..Tuning::default()
         };
         Node::start_built_in(config, tuning, &[]).await.unwrap()

@@ -1,14 +1,17 @@
 //! Tests one step past the limits of invitations, rooms, devices and reactions, and what no limit may refuse.
 
+use std::time::Duration;
+
 use chat_node::Tuning;
 use chat_node::store::NewEvent;
 use chat_protocol::soft::{DeviceRecord, SoftRow};
-use chat_protocol::{Body, MessageId, Nonce, RoomKey, RoomName, Ts, Uid, UserName};
+use chat_protocol::time::{DAY, micros};
+use chat_protocol::{Body, MessageId, Nonce, RoomKey, RoomName, Uid, UserName};
 use futures_util::future::join_all;
 use serde_json::json;
 
 use crate::support::people::{
-    DAY_US, LEADS, PASSWORD, accepted, at_shell, data, ranked, room_with, sign_in,
+    LEADS, PASSWORD, accepted, at_shell, data, ranked, room_with, sign_in,
 };
 use crate::support::{Client, TestNode};
 
@@ -37,7 +40,10 @@ async fn an_invitation_is_made_as_asked_or_refused() {
     let made: Vec<_> = shared.accounts.read(|accounts| {
         let tickets = accounts.tickets(now);
         tickets
-            .map(|(_, ticket)| (ticket.uses_left, (ticket.expires.0 - now.0) / DAY_US + 1))
+            .map(|(_, ticket)| {
+                let days_left = ticket.expires.offset_us(now) / micros(DAY) + 1;
+                (ticket.uses_left, days_left)
+            })
             .collect()
     });
     assert_eq!(made, [(10_000, 365)]);
@@ -58,14 +64,14 @@ async fn a_private_room_that_the_session_cannot_enter_is_not_made() {
     node.stop().await;
 }
 
-/// Stores devices of the user that signed in after this client, and were each used for `used_us` microseconds.
-async fn add_devices(node: &TestNode, user: &Client, count: i64, used_us: i64) {
+/// Stores devices of the user that signed in after this client, and were each used for the time `used`.
+async fn add_devices(node: &TestNode, user: &Client, count: i64, used: Duration) {
     let now = node.node.shared().now();
     let device = |number: i64| {
         SoftRow::Device(DeviceRecord {
             uid: Uid::parse(&user.uid()).unwrap(),
-            signed_in_at: Ts(now.0 + number),
-            last_seen: Ts(now.0 + number + used_us),
+            signed_in_at: now.shifted(number),
+            last_seen: now.shifted(number) + used,
             address: "192.0.2.1".to_owned(),
             name: "\u{1f4bb}".repeat(60),
             exposed: false,
@@ -93,7 +99,7 @@ async fn wait_for_devices(node: &TestNode, user: &Client, count: usize) {
 async fn all_devices_are_listed_and_one_too_many_is_refused() {
     let node = TestNode::start().await;
     let mut alice = ranked(&node, "alice", "member").await;
-    add_devices(&node, &alice, 1_999, DAY_US).await;
+    add_devices(&node, &alice, 1_999, DAY).await;
     wait_for_devices(&node, &alice, 2_000).await;
     let listed = accepted(&mut alice, json!({"type": "devices"})).await;
     assert_eq!(listed["devices"].as_array().unwrap().len(), 2_000);
@@ -118,8 +124,8 @@ async fn all_devices_are_listed_and_one_too_many_is_refused() {
 async fn a_script_that_keeps_signing_in_pushes_out_only_abandoned_devices() {
     let node = TestNode::start().await;
     let mut alice = ranked(&node, "alice", "member").await;
-    add_devices(&node, &alice, 1, DAY_US).await;
-    add_devices(&node, &alice, 1_200, 0).await;
+    add_devices(&node, &alice, 1, DAY).await;
+    add_devices(&node, &alice, 1_200, Duration::ZERO).await;
     wait_for_devices(&node, &alice, 1_202).await;
     let claim = json!({"name": "alice", "password": PASSWORD});
     let mut script = node.connect().await;

@@ -1,10 +1,12 @@
 //! Two-factor authentication.
 
+use chat_protocol::time::DAY;
+
 use super::*;
 use crate::messages::erasing::files_with;
 use crate::support::TestNode;
 use crate::support::cluster::{cut_link, linked_pair};
-use crate::support::people::{DAY_US, at_shell, data, mend, node_in_the_past, ranked, wait_agreed};
+use crate::support::people::{at_shell, data, mend, node_in_the_past, ranked, wait_agreed};
 use crate::support::programs::{Workspace, path_str};
 use crate::support::terminal::{HomeDir, Terminal};
 use crate::support::web::{node_and_bridge, post};
@@ -70,7 +72,7 @@ async fn a_password_alone_at_a_node_that_is_cut_off_opens_no_other_node() {
 
 #[tokio::test]
 async fn undoing_a_thiefs_password_removes_the_thiefs_factor_too() {
-    let node = node_in_the_past(2 * DAY_US).await;
+    let node = node_in_the_past(2 * DAY).await;
     let mut laptop = connect(node.node.listen, json!({"name": "ann"})).await;
     let laptop = accepted(
         &mut laptop,

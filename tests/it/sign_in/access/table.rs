@@ -2,11 +2,12 @@
 //! kind of credential, the occasion comes, and the test tries each credential.
 
 use chat_node::{Config, Node, Tuning};
+use chat_protocol::time::{DAY, micros};
 
 use super::*;
 use crate::files::at_node;
 use crate::sign_in::ssh_keys::KEY;
-use crate::support::people::{DAY_US, LEADS, at_shell, room_with};
+use crate::support::people::{LEADS, at_shell, room_with};
 use crate::support::programs::{RunningProgram, Workspace, path_str};
 use crate::support::push_service::Service;
 use crate::support::web::{Response, read_response};
@@ -68,7 +69,7 @@ async fn two_days_ago(space: &Workspace, days: u32) -> ([Value; 2], Value) {
         ..config(&folder)
     };
     let tuning = Tuning {
-        clock_error_us: -2 * DAY_US,
+        clock_error_us: -micros(2 * DAY),
         ..Tuning::default()
     };
     let node = Node::start_built_in(config, tuning, &[]).await.unwrap();

@@ -1,5 +1,7 @@
 //! Tests as which member a person signs on, and with which rank.
 
+use chat_protocol::time::DAY;
+
 use super::*;
 use crate::support::cluster::{cut_link, history, linked_pair, wait_same_history};
 use crate::support::people::{PASSWORD, accepted, mend, node_in_the_past, ranked};
@@ -67,7 +69,7 @@ async fn only_her_password_links_a_person_with_the_member_alice() {
 
 #[tokio::test]
 async fn a_password_that_has_replaced_a_lost_one_links_nobody_for_seven_days() {
-    let node = node_in_the_past(10 * DAY_US).await;
+    let node = node_in_the_past(10 * DAY).await;
     ranked(&node, "alice", "member").await;
     let by_password = json!({"name": "alice", "password": PASSWORD});
     let token = node.connect().await.user_join(by_password).await["token"].clone();
@@ -197,7 +199,7 @@ async fn after_an_unlink_or_an_erasure_the_person_is_unknown_and_gets_another_ac
 
 #[tokio::test]
 async fn a_member_without_a_known_password_can_choose_one_on_a_device_of_yesterday() {
-    let node = node_in_the_past(2 * DAY_US).await;
+    let node = node_in_the_past(2 * DAY).await;
     let mut alice = sign_on(&node.node, "alice").await;
     let choose = json!({"type": "password", "new": PASSWORD});
     assert_says(&alice.request(choose.clone()).await, "need no password");

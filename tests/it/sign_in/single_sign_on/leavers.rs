@@ -1,5 +1,7 @@
 //! Tests what happens to members who no longer sign on.
 
+use chat_protocol::time::{DAY, micros};
+
 use super::*;
 use crate::entrances::text_mode::TextClient;
 use crate::support::cluster::{ClusterNode, cut_link, history, wait_linked, wait_until};
@@ -13,7 +15,7 @@ async fn for_a_day(node: &Node, subject: &str) -> Client {
 
 #[tokio::test]
 async fn carol_lapses_when_alice_signs_on_and_her_own_sign_on_brings_everything_back() {
-    let node = node_in_the_past(2 * DAY_US).await;
+    let node = node_in_the_past(2 * DAY).await;
     let olga = for_a_day(&node.node, "olga").await.session["token"].clone();
     chat(&node.node, &["user", "role", "olga", "owner"]).await;
     let mut carol = for_a_day(&node.node, "carol").await;
@@ -57,7 +59,7 @@ async fn carol_lapses_when_alice_signs_on_and_her_own_sign_on_brings_everything_
 
 #[tokio::test]
 async fn a_private_rooms_webhook_outlives_its_makers_holiday_but_not_her_ban() {
-    let node = node_in_the_past(2 * DAY_US).await;
+    let node = node_in_the_past(2 * DAY).await;
     let mut carol = for_a_day(&node.node, "carol").await;
     room_with(&mut carol, &[]).await;
     let app = json!({"type": "app", "name": "pager", "rooms": [LEADS]});
@@ -78,7 +80,7 @@ async fn a_private_rooms_webhook_outlives_its_makers_holiday_but_not_her_ban() {
 
 #[tokio::test]
 async fn no_sign_on_and_no_unlink_lifts_a_ban_before_or_after_a_lapse() {
-    let node = node_in_the_past(2 * DAY_US).await;
+    let node = node_in_the_past(2 * DAY).await;
     for_a_day(&node.node, "bob").await;
     let carol = for_a_day(&node.node, "carol").await.session["token"].clone();
     chat(&node.node, &["user", "ban", "bob"]).await;
@@ -106,7 +108,7 @@ async fn no_sign_on_and_no_unlink_lifts_a_ban_before_or_after_a_lapse() {
 
 #[tokio::test]
 async fn erasing_keeps_a_ban_but_not_a_lapse_and_no_subject() {
-    let mut node = node_in_the_past(2 * DAY_US).await;
+    let mut node = node_in_the_past(2 * DAY).await;
     for name in ["bob", "carol", "dora"] {
         for_a_day(&node.node, name).await;
     }
@@ -142,7 +144,7 @@ async fn erasing_keeps_a_ban_but_not_a_lapse_and_no_subject() {
 #[tokio::test]
 async fn a_lowered_limit_removes_nobody_before_three_days_of_warning() {
     for days in [0, 30] {
-        let mut node = node_in_the_past(12 * DAY_US).await;
+        let mut node = node_in_the_past(12 * DAY).await;
         let carol = sign_on_with(&node.node, "carol", json!({"days": days})).await;
         let carol = carol.session["token"].clone();
         node = restart_days_ago(node, 9).await;
@@ -155,7 +157,7 @@ async fn a_lowered_limit_removes_nobody_before_three_days_of_warning() {
                 .next("sign_on_due")
                 .await;
             let left_us = due["until"].as_i64().unwrap() - node.node.shared().now().0;
-            assert_eq!((left_us + DAY_US / 2) / DAY_US, ago - 2);
+            assert_eq!((left_us + micros(DAY) / 2) / micros(DAY), ago - 2);
         }
         node = restart_days_ago(node, 1).await;
         for_a_day(&node.node, "alice").await;
@@ -184,7 +186,7 @@ async fn a_browser_is_warned_after_its_bridge_has_reopened_the_session() {
 
 #[tokio::test]
 async fn an_outage_of_the_provider_removes_nobody_until_sign_on_has_worked_for_three_days() {
-    let node = node_in_the_past(24 * DAY_US).await;
+    let node = node_in_the_past(24 * DAY).await;
     let carol = sign_on(&node.node, "carol").await.session["token"].clone();
     let node = restart_days_ago(node, 4).await;
     let mut laptop = connect_with(&node.node, &carol).await;
@@ -226,7 +228,7 @@ async fn only_a_node_that_is_linked_with_all_others_removes_anybody() {
 
 #[tokio::test]
 async fn sessions_are_warned_from_three_days_before_the_limit_until_the_next_sign_on() {
-    let node = node_in_the_past(12 * DAY_US).await;
+    let node = node_in_the_past(12 * DAY).await;
     let token = sign_on(&node.node, "carol").await.session["token"].clone();
     let node = restart_days_ago(node, 2).await;
     let mut early = connect_with(&node.node, &token).await;
@@ -242,7 +244,7 @@ async fn sessions_are_warned_from_three_days_before_the_limit_until_the_next_sig
     let due = carol.next("sign_on_due").await;
     let left_us = due["until"].as_i64().unwrap() - node.node.shared().now().0;
     assert!(
-        (DAY_US..=2 * DAY_US).contains(&left_us) && due["url"] == URL,
+        (micros(DAY)..=micros(2 * DAY)).contains(&left_us) && due["url"] == URL,
         "{due}"
     );
     let code = accepted(&mut carol, json!({"type": "ticket", "for": "device"})).await;
@@ -264,7 +266,7 @@ async fn sessions_are_warned_from_three_days_before_the_limit_until_the_next_sig
 
 #[tokio::test]
 async fn a_direct_message_tells_a_member_that_their_sign_on_runs_out() {
-    let TestNode { node, folder } = node_in_the_past(12 * DAY_US).await;
+    let TestNode { node, folder } = node_in_the_past(12 * DAY).await;
     let token = sign_on(&node, "carol").await.session["token"].clone();
     node.stop().await;
     let space = Workspace::new();

@@ -6,9 +6,10 @@ mod imported;
 mod leavers;
 
 use chat_node::{Node, Tuning};
+use chat_protocol::time::{DAY, micros};
 use serde_json::{Value, json};
 
-use crate::support::people::{DAY_US, at_shell, sign_in};
+use crate::support::people::{at_shell, sign_in};
 use crate::support::programs::{Workspace, path_str};
 use crate::support::{Client, TestNode, config};
 use crate::web::bridge_link::Link;
@@ -89,7 +90,7 @@ async fn chat(node: &Node, arguments: &'static [&'static str]) -> String {
 
 fn days_ago(days: i64) -> Tuning {
     Tuning {
-        clock_error_us: -days * DAY_US,
+        clock_error_us: -days * micros(DAY),
         ..Tuning::default()
     }
 }

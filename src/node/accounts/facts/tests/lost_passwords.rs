@@ -1,6 +1,6 @@
 //! Tests of lost passwords: which devices can replace a lost password, and which can undo the replacement.
 
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::{DAY, micros};
 
 use super::*;
 
@@ -96,12 +96,12 @@ fn a_lost_password_can_be_replaced_after_a_day_and_this_can_be_undone_for_seven(
     let mut cluster = Cluster::with_people(1);
     let phone = cluster.sign_in(0);
     let laptop = cluster.sign_in(0);
-    cluster.now = phone.at.0 + DAY_US - 1;
+    cluster.now = phone.at.0 + micros(DAY) - 1;
     assert_eq!(
         cluster.check_replaceable(phone),
         Err(NotReplaced::NewDevice)
     );
-    cluster.now = laptop.at.0 + DAY_US;
+    cluster.now = laptop.at.0 + micros(DAY);
     assert_eq!(cluster.check_replaceable(phone), Ok(()));
     for text in ["with a typing error", "the right one"] {
         cluster.own(0, "bob", password(text, Some(phone.at)));
@@ -112,9 +112,9 @@ fn a_lost_password_can_be_replaced_after_a_day_and_this_can_be_undone_for_seven(
         Err(NotReplaced::ByOtherDevice)
     );
     let replaced_at = cluster.now;
-    cluster.now = replaced_at + 7 * DAY_US - 1;
+    cluster.now = replaced_at + 7 * micros(DAY) - 1;
     assert!(cluster.can_undo(0, laptop));
-    cluster.now = replaced_at + 7 * DAY_US;
+    cluster.now = replaced_at + 7 * micros(DAY);
     assert!(!cluster.can_undo(0, laptop));
     assert_eq!(cluster.check_replaceable(laptop), Ok(()));
 

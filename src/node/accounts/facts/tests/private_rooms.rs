@@ -149,7 +149,7 @@ fn a_role_that_changes_a_thousand_times_does_not_make_the_next_decision_slow() {
         let mut fact = facts.draft(&node.origin, Ts(0), by, "", role("r", "bob", new, "leads"));
         fact.seq += number as u64;
         fact.knew.advance(&node.origin, fact.seq - 1);
-        fact.ts = Ts(fact.ts.0 + number as i64);
+        fact.ts = fact.ts.shifted(number as i64);
         drafted.push(Arc::new(fact));
     }
     // Other programs do not add to this thread's processor time.

@@ -1,7 +1,7 @@
 //! Tests of the links that single sign-on makes, and of who lapses when.
 
 use chat_protocol::fact::SignedOn;
-use chat_protocol::time_units::{DAY_US, HOUR_US};
+use chat_protocol::time::{DAY, HOUR, micros};
 
 use super::*;
 
@@ -48,7 +48,7 @@ impl Cluster {
     /// Lets Anna sign on after each of these numbers of days, and returns who lapses at the last time.
     fn lapsing_after(&mut self, pauses: &[i64]) -> Vec<Uid> {
         for days in pauses {
-            self.now += days * DAY_US;
+            self.now += days * micros(DAY);
             self.link(0, "anna", "anna");
         }
         self.accounts(0).lapsing(ISSUER, Ts(self.now))
@@ -97,7 +97,7 @@ fn a_banned_member_does_not_lapse_and_has_a_full_period_once_let_in_again() {
 fn a_member_is_reminded_once_a_day_from_three_days_before_the_limit() {
     let cluster = Cluster::with_links();
     let limit = cluster.accounts(0).sign_on_limit(&uid("bob")).unwrap();
-    let is_due = |hour: &i64| limit.is_reminder_due(Ts(cluster.now + 1 + hour * HOUR_US));
+    let is_due = |hour: &i64| limit.is_reminder_due(Ts(cluster.now + 1 + hour * micros(HOUR)));
     let hours: Vec<i64> = (0..15 * 24).filter(is_due).collect();
     assert_eq!(hours, [11 * 24, 12 * 24, 13 * 24, 14 * 24]);
 }

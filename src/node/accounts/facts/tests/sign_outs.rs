@@ -1,5 +1,7 @@
 //! Tests which devices are signed out after a decision, such as a new password.
 
+use chat_protocol::time::{HOUR, micros};
+
 use super::*;
 
 #[test]
@@ -7,7 +9,7 @@ fn a_session_by_the_old_password_ends_also_if_it_began_later_on_a_node_that_was_
     let mut cluster = Cluster::with_people(2);
     cluster.own(0, "bob", account("bob"));
     let thief = DeviceSignIn {
-        at: Ts(cluster.now + HOUR_US),
+        at: Ts(cluster.now + micros(HOUR)),
         password_at: cluster.accounts(1).password_at(&uid("bob")),
     };
     assert_eq!(cluster.accounts(1).check_device(&uid("bob"), thief), Ok(()));

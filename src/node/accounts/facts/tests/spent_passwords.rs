@@ -1,12 +1,13 @@
 //! Tests of which password hashes a node erases, and when.
 
+use chat_protocol::time::{DAY, micros};
+
 use super::*;
-use chat_protocol::time_units::DAY_US;
 
 impl Cluster {
     /// Lets the days pass, and returns the hashes that node 0 keeps of Bob.
     fn bobs_hashes_after(&mut self, days: i64) -> Vec<String> {
-        self.now += days * DAY_US;
+        self.now += days * micros(DAY);
         let facts = &mut self.nodes[0].facts;
         facts.replace(facts.without_spent_hashes(&facts.users(), Ts(self.now)));
         let after_restart = State::calculate(facts.all.clone(), &[]);

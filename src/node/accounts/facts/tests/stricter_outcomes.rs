@@ -1,5 +1,7 @@
 //! Tests the rules that take access away after a partition or at an end date, and that each outcome is stored once.
 
+use chat_protocol::time::{HOUR, micros};
+
 use super::apps::{app, public};
 use super::credentials::second_factor;
 use super::tickets::{redeeming, revoking};
@@ -191,7 +193,7 @@ fn an_end_date_revokes_the_invitation_and_can_be_lifted_until_a_ban_follows() {
     cluster.by(0, "owner", closed(&[]));
     cluster.by(0, "anna", invitation("shared"));
     cluster.own(0, "lee", redeeming("shared", "lee"));
-    let end = Ts(cluster.now + HOUR_US);
+    let end = Ts(cluster.now + micros(HOUR));
     cluster.by(0, "anna", external("lee", Some(end)));
     assert_eq!(cluster.store_outcomes(), []);
     assert_eq!(cluster.accounts(0).lifting_end(&lee), None);
@@ -216,9 +218,9 @@ fn access_has_ended_at_the_end_date_however_late_a_node_stores_that() {
     cluster.by(0, "owner", closed(&[]));
     cluster.by(0, "anna", invitation("shared"));
     cluster.own(0, "lee", redeeming("shared", "lee"));
-    let end = Ts(cluster.now + HOUR_US);
+    let end = Ts(cluster.now + micros(HOUR));
     cluster.by(0, "anna", external("lee", Some(end)));
-    cluster.now = end.0 + 48 * HOUR_US;
+    cluster.now = end.0 + 48 * micros(HOUR);
     cluster.nodes[0].facts.set_time(Ts(cluster.now));
     assert_eq!(cluster.store_outcomes(), [StricterCause::EndDate]);
     assert_eq!(cluster.accounts(0).get(&lee).unwrap().removed_at, Some(end));

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use chat_protocol::Origin;
 use chat_protocol::peer::PeerFrame;
+use chat_protocol::time::SteadyTime;
 
 use super::World;
 use crate::clock::Discipline;
@@ -98,12 +99,8 @@ impl World {
     }
 
     /// Returns the node's uptime, if it runs.
-    fn heartbeat(&mut self, node: usize) -> Option<Duration> {
-        let uptime = self.nodes[node]
-            .process
-            .as_ref()?
-            .uptime(self.now)
-            .since_start();
+    fn heartbeat(&mut self, node: usize) -> Option<SteadyTime> {
+        let uptime = self.nodes[node].process.as_ref()?.uptime(self.now);
         let wall = self.nodes[node].wall(self.now);
         self.jobs[node].progress.heartbeat(uptime, wall);
         Some(uptime)

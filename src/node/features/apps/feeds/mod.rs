@@ -12,12 +12,12 @@ mod turn;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use chat_protocol::Uid;
 use chat_protocol::health::{AppConnection, AppNews};
-use chat_protocol::{Ts, Uid};
+use chat_protocol::time::SteadyTime;
 
 use self::progress::Progress;
 use self::turn::Connections;
-use crate::job_order::after;
 
 /// The state of an app without a connection is dropped after this time, when its events are long past their replay.
 const KEPT_FOR: Duration = Duration::from_secs(3_600);
@@ -32,18 +32,18 @@ pub(crate) struct AppFeeds(BTreeMap<Uid, AppFeed>);
 pub(crate) struct AppFeed {
     pub connections: Connections,
     pub progress: Progress,
-    used_at: Ts,
+    used_at: SteadyTime,
 }
 
 impl AppFeeds {
-    pub(crate) fn of(&mut self, app: &Uid, now: Ts) -> &mut AppFeed {
+    pub(crate) fn of(&mut self, app: &Uid, now: SteadyTime) -> &mut AppFeed {
         let feed = self.0.entry(app.clone()).or_default();
         feed.used_at = now;
         feed
     }
 
     /// Returns whether the news names a connection that is new at its node, so that this node may lack earlier news.
-    pub(crate) fn hear(&mut self, news: AppNews, now: Ts) -> bool {
+    pub(crate) fn hear(&mut self, news: AppNews, now: SteadyTime) -> bool {
         let feed = self.of(&news.app, now);
         feed.progress.merge(&news.done, news.deliveries);
         news.connection
@@ -51,19 +51,19 @@ impl AppFeeds {
     }
 
     /// The saved connection may be long gone. Until it asks again, it belongs to no node, and only makes others wait.
-    pub(crate) fn restore(&mut self, mut news: AppNews, now: Ts) {
+    pub(crate) fn restore(&mut self, mut news: AppNews, now: SteadyTime) {
         news.connection
             .iter_mut()
             .for_each(|connection| connection.node.clear());
         self.hear(news, now);
     }
 
-    pub(crate) fn forget_unused(&mut self, now: Ts) {
-        self.0.retain(|_, feed| now < after(feed.used_at, KEPT_FOR));
+    pub(crate) fn forget_unused(&mut self, now: SteadyTime) {
+        self.0.retain(|_, feed| now < feed.used_at + KEPT_FOR);
     }
 
     /// Returns news from which the state can be restored.
-    pub(crate) fn snapshot(&self, now: Ts) -> Vec<AppNews> {
+    pub(crate) fn snapshot(&self, now: SteadyTime) -> Vec<AppNews> {
         let all = self
             .0
             .iter()

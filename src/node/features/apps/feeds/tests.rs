@@ -3,7 +3,8 @@ use std::time::Duration;
 use chat_protocol::health::AppConnection;
 use chat_protocol::requests::TurnState::{self, Active, Closed, Waiting};
 use chat_protocol::requests::{AppDelivery, EventPosition};
-use chat_protocol::{MessageId, Nonce, Origin, Ts, Uid, VersionVector};
+use chat_protocol::time::SteadyTime;
+use chat_protocol::{MessageId, Nonce, Origin, Uid, VersionVector};
 
 use super::AppFeeds;
 use super::progress::{DELIVERIES_MAX, Progress};
@@ -16,8 +17,8 @@ fn robot() -> Uid {
     Uid::parse("robot").unwrap()
 }
 
-fn at(seconds: i64) -> Ts {
-    Ts(seconds * 1_000_000)
+fn at(seconds: u64) -> SteadyTime {
+    SteadyTime::after_start(Duration::from_secs(seconds))
 }
 
 #[derive(Default)]
@@ -36,7 +37,7 @@ impl Cluster {
         cluster
     }
 
-    fn ask(&mut self, node: usize, id: &str, state: TurnState, second: i64) -> TurnState {
+    fn ask(&mut self, node: usize, id: &str, state: TurnState, second: u64) -> TurnState {
         let asking = AppConnection {
             id: Nonce::parse(id).unwrap(),
             node: node.to_string(),

@@ -8,9 +8,10 @@ use std::time::Duration;
 
 use chat_protocol::health::AppConnection;
 use chat_protocol::requests::TurnState;
+use chat_protocol::time::SteadyTime;
 use chat_protocol::{Ts, Uid};
 
-use crate::job_order::{Candidate, Candidates, JobOrder, Order, after};
+use crate::job_order::{Candidate, Candidates, JobOrder, Order};
 
 /// A connection that has not asked for this long is gone. A bridge needs five seconds to notice a silent node.
 const SILENCE_MAX: Duration = Duration::from_secs(10);
@@ -28,8 +29,8 @@ pub(crate) struct Connections(Vec<Known>);
 struct Known {
     connection: AppConnection,
     /// When it came to its present node.
-    arrived_at: Ts,
-    heard_at: Ts,
+    arrived_at: SteadyTime,
+    heard_at: SteadyTime,
 }
 
 impl Connections {
@@ -39,7 +40,7 @@ impl Connections {
         app: &Uid,
         mut asking: AppConnection,
         nodes: Option<&Candidates>,
-        now: Ts,
+        now: SteadyTime,
     ) -> TurnState {
         self.0.retain(|known| known.is_alive(now));
         let is_known = self.0.iter().any(|known| known.connection.id == asking.id);
@@ -57,7 +58,7 @@ impl Connections {
             asking.state = TurnState::Closed;
         }
         self.hear(asking.clone(), now);
-        let is_next = is_free && self.is_next(app, &asking, nodes, now);
+        let is_next = is_free && self.is_next(app, &asking, nodes);
         let Some(known) = self
             .0
             .iter_mut()
@@ -65,14 +66,14 @@ impl Connections {
         else {
             return asking.state;
         };
-        if is_next && (nodes.is_none() || after(known.arrived_at, SETTLE) <= now) {
+        if is_next && (nodes.is_none() || known.arrived_at + SETTLE <= now) {
             known.connection.state = TurnState::Active;
         }
         known.connection.state
     }
 
     /// Returns whether the connection is new at its node.
-    pub(super) fn hear(&mut self, connection: AppConnection, now: Ts) -> bool {
+    pub(super) fn hear(&mut self, connection: AppConnection, now: SteadyTime) -> bool {
         self.0.retain(|known| known.is_alive(now));
         let Some(known) = self
             .0
@@ -97,7 +98,7 @@ impl Connections {
         has_moved
     }
 
-    pub(crate) fn active(&self, now: Ts) -> Option<&AppConnection> {
+    pub(crate) fn active(&self, now: SteadyTime) -> Option<&AppConnection> {
         let mut alive = self
             .0
             .iter()
@@ -106,13 +107,7 @@ impl Connections {
         alive.rfind(|connection| connection.state == TurnState::Active)
     }
 
-    fn is_next(
-        &self,
-        app: &Uid,
-        asking: &AppConnection,
-        nodes: Option<&Candidates>,
-        now: Ts,
-    ) -> bool {
+    fn is_next(&self, app: &Uid, asking: &AppConnection, nodes: Option<&Candidates>) -> bool {
         let waiting = || self.with_state(TurnState::Waiting);
         if waiting()
             .find(|connection| connection.node == asking.node)
@@ -125,12 +120,14 @@ impl Connections {
                 .and_then(|all| all.get(name).copied())
                 .unwrap_or(Candidate::FIT)
         };
-        let mut job_order = JobOrder::new(&asking.node, Duration::ZERO, now);
+        // The leader does not depend on the time.
+        let any_time = Ts::default();
+        let mut job_order = JobOrder::new(&asking.node, Duration::ZERO, any_time);
         job_order.observe(
             waiting()
                 .map(|connection| (connection.node.clone(), candidate(&connection.node)))
                 .collect(),
-            now,
+            any_time,
         );
         job_order.leads(Order::ForUser(app))
     }
@@ -144,7 +141,7 @@ impl Connections {
 }
 
 impl Known {
-    fn is_alive(&self, now: Ts) -> bool {
-        now < after(self.heard_at, SILENCE_MAX)
+    fn is_alive(&self, now: SteadyTime) -> bool {
+        now < self.heard_at + SILENCE_MAX
     }
 }

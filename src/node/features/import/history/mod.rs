@@ -200,7 +200,7 @@ impl ImportLog {
     /// Gives the event the next position in the import's log.
     fn place(&mut self, origin: &Origin, event: ImportedEvent) -> Arc<Event> {
         self.last_seq += 1;
-        self.last_ts = event.ts.max(Ts(self.last_ts.0 + 1));
+        self.last_ts = event.ts.max(self.last_ts.just_after());
         Arc::new(Event {
             origin: origin.clone(),
             seq: self.last_seq,

@@ -3,6 +3,7 @@
 
 use std::collections::HashSet;
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_markup::signed_names;
 use chat_protocol::control::{ImportCounts, ImportedEvent, ImportedPin};
@@ -14,12 +15,12 @@ use chat_protocol::{Body, MessageId, RoomKey, RoomName, Text, Ts, Uid, UserName,
 use super::ids::{ImportIds, derived_nonce};
 use crate::store::{Reader, StoreError};
 
-/// An imported event is stored at most this many microseconds from its time, because a log has no two with the same.
-const SHIFT_MAX_US: i64 = 1_000_000;
+/// An imported event is stored at most this far from its time, because a log has no two with the same.
+const SHIFT_MAX: Duration = Duration::from_secs(1);
 
-/// A message moves by a copy that is so many microseconds older, because of two copies the older counts on every node.
-/// The difference leaves room for the moved messages that have the same time.
-const MOVE_US: i64 = 100;
+/// A message moves by a copy that is this much older, because of two copies the older counts on every node. The
+/// difference leaves room for the moved messages that have the same time.
+const MOVE_BY: Duration = Duration::from_micros(100);
 
 pub(super) struct Selection {
     pub ids: ImportIds,
@@ -152,7 +153,7 @@ impl Selection {
         let stored = reader.message_event(id)?;
         let stored = stored.filter(|stored| stored.origin.is_of_import());
         Ok(stored.map(|stored| ImportedEvent {
-            ts: Ts(stored.ts.min(event.ts).0 - MOVE_US),
+            ts: stored.ts.min(event.ts) - MOVE_BY,
             room: event.room.clone(),
             uid: stored.uid,
             name: stored.name,
@@ -187,7 +188,7 @@ impl Selection {
         };
         let last = pins.iter().map(|pin| pin.ts).fold(message.ts, Ts::max);
         let reaction = |uid: &Uid, name: &UserName, after: Ts, on| ImportedEvent {
-            ts: Ts(after.0 + 1),
+            ts: after.just_after(),
             room: message.room.clone(),
             uid: uid.clone(),
             name: name.clone(),
@@ -317,7 +318,7 @@ fn completion(
     };
     let last = stored.edited.unwrap_or(stored.ts);
     let before = stored.text.unwrap_or_default();
-    if (last.0 - event.ts.0).abs() > SHIFT_MAX_US || reader.is_changed_here(id)? {
+    if last.abs_diff(event.ts) > SHIFT_MAX || reader.is_changed_here(id)? {
         return Ok(None);
     }
     let named = |text: &str| text.lines().filter_map(named_file).count();
@@ -331,7 +332,7 @@ fn completion(
     };
     let text = with_stored_files(text.as_str(), &before).filter(has_more);
     Ok(text.map(|text| ImportedEvent {
-        ts: Ts(last.0 + 1),
+        ts: last.just_after(),
         nonce: derived_nonce(&format!("files {id} {}", last.0)),
         body: Body::Edit {
             id: id.clone(),

@@ -161,7 +161,7 @@ async fn read_entries(
             }
             let is_by_import = own == reader.register(&Register::own_room_by_import(&uid, key))?
                 && (marker.is_empty() || !own.was_never_on());
-            let end = Ts(newest.0 + 1);
+            let end = newest.just_after();
             entries.push(Entry {
                 room,
                 access,

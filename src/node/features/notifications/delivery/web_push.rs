@@ -3,6 +3,7 @@
 
 use std::collections::HashMap;
 use std::sync::Mutex;
+use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
@@ -42,7 +43,7 @@ const AUTH_BYTES: usize = 16;
 /// A token is valid for half of the day that RFC 8292 allows, so that wrong clocks do not matter. Apple asks that it be
 /// renewed at most once an hour.
 const TOKEN_VALID_S: i64 = 12 * 3600;
-const TOKEN_REUSED_US: i64 = 3600 * 1_000_000;
+const TOKEN_REUSED: Duration = Duration::from_hours(1);
 
 /// The values of the header `Authorization`, each with the time of its making, by key, service and contact.
 #[derive(Default)]
@@ -215,7 +216,7 @@ fn hkdf(salt: &[u8], material: &[u8], info: &[u8]) -> hmac::Tag {
 impl Tokens {
     fn get(&self, key: &PushKey, service: &str, contact: Option<&str>, now: Ts) -> Option<String> {
         let name = format!("{} {service} {contact:?}", key.public);
-        let is_fresh = |(made, _): &(Ts, String)| made.is_within(TOKEN_REUSED_US, now);
+        let is_fresh = |(made, _): &(Ts, String)| made.is_within_last(TOKEN_REUSED, now);
         let mut tokens = lock(&self.0);
         if let Some((_, token)) = tokens.get(&name).filter(|known| is_fresh(known)) {
             return Some(token.clone());
@@ -246,6 +247,7 @@ mod tests {
     use chat_protocol::fact::targets::Target;
     use chat_protocol::notify::TargetText;
     use chat_protocol::paging::AckToken;
+    use chat_protocol::time::micros;
     use ring::signature::{self, ECDSA_P256_SHA256_FIXED};
 
     use super::*;
@@ -311,8 +313,8 @@ mod tests {
             serde_json::from_slice::<serde_json::Value>(&claims).unwrap(),
             json!({"aud": "https://push.example", "exp": 43_200, "sub": contact})
         );
-        assert_eq!(at(TOKEN_REUSED_US - 1), header);
-        assert_ne!(at(TOKEN_REUSED_US), header);
+        assert_eq!(at(micros(TOKEN_REUSED) - 1), header);
+        assert_ne!(at(micros(TOKEN_REUSED)), header);
     }
 
     fn payload_of(page: Excerpt, web_url: String, token_pages: usize) -> String {

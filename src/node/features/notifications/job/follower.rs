@@ -10,7 +10,7 @@ use tokio::sync::mpsc;
 
 use super::noting::{Noting, Source};
 use crate::features::notifications::schedule::Schedule;
-use crate::features::notifications::schedule::attempt::MAIL_FRESH_US;
+use crate::features::notifications::schedule::attempt::MAIL_FRESH;
 use crate::shared::Shared;
 use crate::store::{Committed, Outcome, Reader, StoreError, UpdateKind};
 
@@ -112,7 +112,7 @@ impl Follower {
     ) -> Result<(), StoreError> {
         let held = shared.store.held();
         let earlier = self.earlier.get_or_insert_with(|| held.clone()).clone();
-        let oldest = Ts(shared.now().0 - MAIL_FRESH_US);
+        let oldest = shared.now() - MAIL_FRESH;
         let written = || held.iter().filter(|(origin, _)| !origin.is_of_import());
         let mut logs = Vec::new();
         if !noting.audience().is_empty() {

@@ -28,7 +28,7 @@ use self::noting::Noting;
 use super::audience::QuietTime;
 use super::schedule::Schedule;
 use super::sending::sweep_target_problems;
-use crate::clock::AGREEMENT_US;
+use crate::clock::AGREEMENT;
 use crate::features::people;
 use crate::shared::Shared;
 use crate::shared::supervision::start_job;
@@ -86,7 +86,7 @@ async fn notify(shared: &Arc<Shared>, follower: &mut Follower) {
             schedule.finish(attempt, shared.now());
         }
         let now = shared.now();
-        if std::mem::replace(&mut last_round, now).0 - now.0 > AGREEMENT_US {
+        if std::mem::replace(&mut last_round, now).since(now) > AGREEMENT {
             schedule.set_back(now);
         }
         let is_present = |uid: &Uid| {
@@ -107,7 +107,7 @@ async fn notify(shared: &Arc<Shared>, follower: &mut Follower) {
         let rested_at = Instant::now() + REST;
         let look_at = ticks::after(LOOK_INTERVAL);
         let due_at = schedule.next_wakeup().map_or(look_at, |at| {
-            let wait = Duration::from_micros(u64::try_from(at.0 - shared.now().0).unwrap_or(0));
+            let wait = at.since(shared.now());
             Instant::now() + wait.min(LOOK_INTERVAL)
         });
         tokio::select! {

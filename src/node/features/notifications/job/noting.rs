@@ -12,7 +12,7 @@ use chat_protocol::{Body, Event, MessageId, RoomKey, Ts, Uid};
 use crate::clock::{is_future, unless_future};
 use crate::features::mentions::{self, RecentMentions};
 use crate::features::notifications::audience::{Audience, Reason, Recipient};
-use crate::features::notifications::schedule::attempt::MAIL_FRESH_US;
+use crate::features::notifications::schedule::attempt::MAIL_FRESH;
 use crate::features::notifications::schedule::{Note, QueueKey, Schedule};
 use crate::features::notifications::user_settings::{passes_quiet_hours, pause_of};
 use crate::features::paging::is_unanswered_reply;
@@ -62,7 +62,7 @@ impl Noting {
     pub async fn note(&mut self, event: &Event, source: Source, schedule: &mut Schedule) {
         let audience = self.audience();
         let now = self.shared.now();
-        if audience.is_empty() || event.body.is_tombstone() || now.0 - event.ts.0 > MAIL_FRESH_US {
+        if audience.is_empty() || event.body.is_tombstone() || now.since(event.ts) > MAIL_FRESH {
             return;
         }
         let (notified, edited) = match &event.body {
@@ -201,14 +201,14 @@ impl Noting {
         if is_guest && shared.is_public(&event.room) {
             return false;
         }
-        let pause_us = shared.notifications().waits().everybody.as_micros() as i64;
+        let pause = shared.notifications().waits().everybody;
         let ts = event.ts.min(shared.now());
         let last = self.everybody_notified.get(&event.room);
-        if last.is_some_and(|last| (ts.0 - last.0).abs() < pause_us) {
+        if last.is_some_and(|last| ts.abs_diff(*last) < pause) {
             return false;
         }
-        let oldest = shared.now().0 - MAIL_FRESH_US;
-        self.everybody_notified.retain(|_, last| last.0 > oldest);
+        let oldest = shared.now() - MAIL_FRESH;
+        self.everybody_notified.retain(|_, last| *last > oldest);
         self.everybody_notified.insert(event.room.clone(), ts);
         true
     }

@@ -10,13 +10,12 @@ use chat_protocol::{RoomKey, Ts, VersionVector};
 
 use super::{Entry, Note, QueueKey};
 use crate::clock::unless_future;
-use crate::job_order::after;
 
-/// Older messages are not pushed, in microseconds: an hour.
-const PUSH_FRESH_US: i64 = 3600 * 1_000_000;
+/// Older messages are not pushed.
+const PUSH_FRESH: Duration = Duration::from_hours(1);
 
 /// The same for mail, which may have to wait for an hour.
-pub const MAIL_FRESH_US: i64 = 2 * PUSH_FRESH_US;
+pub const MAIL_FRESH: Duration = PUSH_FRESH.saturating_mul(2);
 
 #[derive(Clone)]
 pub struct Attempt {
@@ -87,7 +86,7 @@ impl Attempt {
     ) -> Result<Checked, E> {
         let target = &self.key.target;
         let held = read(&Register::whole_target(target))?.held_until();
-        let mut not_before = unless_future(held, after(now, ASKED_MAX.max(self.gap)));
+        let mut not_before = unless_future(held, now + ASKED_MAX.max(self.gap));
         let mut by_room = BTreeMap::new();
         let mut kept = Vec::new();
         let mut stale = 0;
@@ -95,7 +94,7 @@ impl Attempt {
             let note = &mut entry.note;
             if !by_room.contains_key(&note.room) {
                 let sent = read(&Register::notify_sent(target, note.room.clone()))?;
-                not_before = not_before.max(unless_future(sent.next_push(), after(now, self.gap)));
+                not_before = not_before.max(unless_future(sent.next_push(), now + self.gap));
                 by_room.insert(note.room.clone(), sent);
             }
             let sent: &Sent = &by_room[&note.room];
@@ -112,7 +111,7 @@ impl Attempt {
         let oldest = |entries: &[Entry]| entries.first().map(|entry| entry.serial);
         let is_due = !kept.is_empty()
             && oldest(&kept) == oldest(&self.entries)
-            && after(not_before, self.delay) <= now;
+            && not_before + self.delay <= now;
         self.entries = kept;
         self.not_before = not_before;
         Ok(Checked { is_due, stale })
@@ -130,7 +129,7 @@ impl Attempt {
             }
         }
         self.give_up();
-        self.not_before = after(now, self.gap);
+        self.not_before = now + self.gap;
         let target = &self.key.target;
         let mut rows = vec![match self.key.room.clone() {
             Some(room) => Register::notify_sent(target, room).next_push_row(self.not_before),
@@ -154,7 +153,7 @@ impl Attempt {
             return None;
         }
         self.outcome = Outcome::Held;
-        self.not_before = after(now, pause);
+        self.not_before = now + pause;
         Some(Register::whole_target(&self.key.target).held_row(self.not_before))
     }
 
@@ -173,9 +172,9 @@ impl Attempt {
 }
 
 fn is_stale(key: &QueueKey, note: &Note, now: Ts) -> bool {
-    let fresh_us = match key.room {
-        Some(_) => PUSH_FRESH_US,
-        None => MAIL_FRESH_US,
+    let fresh = match key.room {
+        Some(_) => PUSH_FRESH,
+        None => MAIL_FRESH,
     };
-    now.0 - note.ts.0 > fresh_us
+    now.since(note.ts) > fresh
 }

@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::convert::Infallible;
+use std::time::Duration;
 
 use chat_protocol::register::{Register, Sent, Value};
 use chat_protocol::soft::SoftRow;
@@ -49,7 +50,7 @@ struct Node {
     /// For each other node, until when this one still takes it to be up.
     heard_until: BTreeMap<usize, Ts>,
     /// How long this node takes to notice a lost link.
-    patience_us: i64,
+    patience: Duration,
     /// The messages on the disk, by their place in [`Cluster::messages`], and those that the schedule has got.
     log: BTreeSet<usize>,
     noted: BTreeSet<usize>,
@@ -78,7 +79,7 @@ impl Cluster {
             requests: Vec::new(),
         };
         for node in 0..nodes {
-            cluster.nodes[node].patience_us = (node as i64 % 3 + 1) * SECOND;
+            cluster.nodes[node].patience = Duration::from_secs(node as u64 % 3 + 1);
             cluster.start(node);
         }
         cluster
@@ -117,7 +118,7 @@ impl Cluster {
                 self.exchange();
             }
             (0..self.nodes.len()).for_each(|node| self.step(node));
-            self.now.0 += STEP;
+            self.now = self.now.shifted(STEP);
         }
     }
 
@@ -136,8 +137,8 @@ impl Cluster {
         let node = &mut self.nodes[at];
         (node.schedule, node.noted, node.running) = Default::default();
         let requests = self.requests.iter();
-        let recent =
-            requests.filter(|request| request.node == at && self.now.0 - request.at.0 <= SECOND);
+        let recent = requests
+            .filter(|request| request.node == at && self.now.offset_us(request.at) <= SECOND);
         recent.map(|request| request.messages.len()).sum()
     }
 
@@ -153,7 +154,7 @@ impl Cluster {
                 {
                     receiver
                         .heard_until
-                        .insert(from, Ts(self.now.0 + receiver.patience_us));
+                        .insert(from, self.now + receiver.patience);
                     if receiver.log != sender.log {
                         receiver.log.extend(&sender.log);
                     }

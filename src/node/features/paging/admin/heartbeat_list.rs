@@ -19,8 +19,8 @@ pub(crate) async fn describe(admin: &Admin<'_>, app: &Uid) -> Result<Option<Cell
         .read(move |reader| reader.or_empty(reader.register(&register)))
         .await?
         .time();
-    let seconds_since = |time_us: i64| (shared.now().0 - time_us).max(0).unsigned_abs() / 1_000_000;
-    let heard = (last.0 > 0).then(|| format!("last heard {} ago", duration(seconds_since(last.0))));
+    let seconds_since = |time| shared.now().since(time).as_secs();
+    let heard = (last.0 > 0).then(|| format!("last heard {} ago", duration(seconds_since(last))));
     let Some(expected) = shared
         .accounts
         .read(|accounts| accounts.heartbeats.get(app).cloned())
@@ -33,7 +33,7 @@ pub(crate) async fn describe(admin: &Admin<'_>, app: &Uid) -> Result<Option<Cell
         duration_text(expected.every_s)
     );
     Ok(Some(
-        if seconds_since(silent_since(&expected, last, shared.now()).0) >= expected.every_s.into() {
+        if seconds_since(silent_since(&expected, last, shared.now())) >= expected.every_s.into() {
             Cell::warning(format!("overdue: {text}"))
         } else {
             Cell::text(text)

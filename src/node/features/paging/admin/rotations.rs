@@ -9,6 +9,7 @@ use chat_markup::fold_name;
 use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::Change;
 use chat_protocol::fact::on_call::{Rotation, ScheduleChange, ScheduleEdit};
+use chat_protocol::time::{MINUTE, micros};
 use chat_protocol::zones::zone_name;
 use chat_protocol::{ErrorCode, Refusal, Ts, Uid, UserName};
 use jiff::civil::DateTime;
@@ -270,7 +271,7 @@ fn new_rotation(
 
 /// Returns the wall-clock time of the first shift. A time that daylight saving skips on that day stays as it was typed.
 fn local_start(typed: &str, zone: &TimeZone, now: Ts) -> Result<DateTime, Refusal> {
-    let start = parse_moment(typed, zone, Ts(now.0 - now.0 % 60_000_000))?;
+    let start = parse_moment(typed, zone, Ts(now.0 - now.0 % micros(MINUTE)))?;
     let as_typed = typed.parse().ok().filter(|local| {
         zone.to_timestamp(*local)
             .is_ok_and(|timestamp| timestamp.as_microsecond() == start.0)

@@ -2,7 +2,7 @@
 
 use chat_protocol::admin::FieldKind::{DateTime, OneOf, Person};
 use chat_protocol::admin::{Action, Cell, Form, Row, RowDetails, Table};
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use chat_protocol::zones::zone_name;
 use chat_protocol::{Refusal, Ts, Uid};
 
@@ -82,8 +82,8 @@ pub(crate) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal
 }
 
 fn listed_duties(group: &Rotating, from: Ts) -> Vec<Duty> {
-    let round_days = i64::from(group.rotation.days) * group.rotation.people.len() as i64;
-    let round_ends = Ts(from.max(group.rotation.start).0 + round_days * DAY_US);
+    let round = (group.rotation.days * DAY).saturating_mul(group.rotation.people.len() as u32);
+    let round_ends = from.max(group.rotation.start) + round;
     let next = group.roster.duties(from).take(ROWS_MAX).enumerate();
     let next = next.take_while(|(place, duty)| *place < ROWS_MIN || duty.from < round_ends);
     let mut duties = Vec::from_iter(next.map(|(_, duty)| duty));
@@ -168,7 +168,7 @@ fn row(admin: &Admin<'_>, group: &Rotating, duty: &Duty) -> Row {
     };
     let then = group
         .roster
-        .paged_next(now.clamp(duty.from, Ts(duty.until.0 - 1)), reach);
+        .paged_next(now.clamp(duty.from, duty.until.just_before()), reach);
     Row {
         id: Some(format!("{} {}", group.name, duty.from.0)),
         cells: vec![

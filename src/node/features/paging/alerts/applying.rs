@@ -7,7 +7,8 @@ use chat_protocol::fact::on_call::PageCause;
 use chat_protocol::paging::report::Report;
 use chat_protocol::register::alerts::AlertGroup;
 use chat_protocol::requests::{ACKNOWLEDGED, URGENT_SIGN};
-use chat_protocol::{Body, MessageId, Nonce, Refusal, Text, Ts, Uid, UserName};
+use chat_protocol::time::SteadyTime;
+use chat_protocol::{Body, MessageId, Nonce, Refusal, Text, Uid, UserName};
 use futures_util::future::{join, join_all};
 
 use super::decide::{Changes, PageChange, PostChange, Reported, decide};
@@ -75,7 +76,7 @@ impl GroupOfApp<'_> {
     }
 
     /// Makes up the difference without a report. `since` is the group's place in the agenda.
-    pub(super) async fn reconcile(&self, since: Ts) -> Result<(), Refusal> {
+    pub(super) async fn reconcile(&self, since: SteadyTime) -> Result<(), Refusal> {
         let _alone = self.paging().state.alerts.lock_group(self.group).await;
         let mut changes = self.decide(None, false).await?;
         // Revoking an app stops its storm. No recovery could end a further page.
@@ -143,7 +144,7 @@ impl GroupOfApp<'_> {
     }
 
     /// Whatever is left undone goes on the job's agenda. Returns why alerts wait, if they do.
-    async fn apply(&self, changes: Changes, since: Ts) -> Result<Option<String>, Refusal> {
+    async fn apply(&self, changes: Changes, since: SteadyTime) -> Result<Option<String>, Refusal> {
         let paging = self.paging();
         let is_unsettled = changes.is_unsettled;
         let mut outcome = Outcome::default();

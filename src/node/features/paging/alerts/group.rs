@@ -6,7 +6,7 @@ use std::ops::Range;
 use chat_protocol::paging::report::Report;
 use chat_protocol::register::alerts::{AlertGroup, End, History, LeftOut, Record};
 use chat_protocol::requests::{AlertKey, Firing};
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use chat_protocol::{Nonce, Ts, Uid, VersionVector};
 
 use super::headings::mention_line;
@@ -231,7 +231,7 @@ impl Ends {
         for (firing, reported) in firings {
             // All ends that a group ever had cover a firing without a start, but only those since its last report matter.
             let for_group = if firing.is_undated() {
-                Ts(reported.0 - DAY_US)
+                reported - DAY
             } else {
                 firing.start
             };

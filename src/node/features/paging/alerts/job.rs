@@ -6,12 +6,12 @@ use std::time::Duration;
 use chat_common::lock::lock;
 use chat_common::ticks;
 use chat_protocol::register::alerts::{AlertGroup, Record};
-use chat_protocol::time_units::DAY_US;
-use chat_protocol::{MessageId, Refusal, Ts, Uid};
+use chat_protocol::time::{DAY, SteadyTime};
+use chat_protocol::{MessageId, Refusal, Uid};
 use tokio::time::timeout_at;
 
 use super::GroupOfApp;
-use crate::job_order::{Order, after};
+use crate::job_order::Order;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 use crate::store::{Reader, StoreError};
@@ -29,7 +29,7 @@ pub(in crate::features::paging) async fn run(shared: Arc<Shared>) {
         shared.up_to_date(Need::CaughtUp).await;
         let now = shared.steady();
         lock(&state.parts).drop_abandoned(now);
-        if last_pass.is_none_or(|last| after(last, PASS_INTERVAL) <= now) {
+        if last_pass.is_none_or(|last| last + PASS_INTERVAL <= now) {
             match note_groups(&shared, last_pass.is_none()).await {
                 Err(error) if !shared.store.is_damaged() => {
                     tracing::debug!(%error, "cannot list the alerts yet")
@@ -56,7 +56,7 @@ pub(in crate::features::paging) async fn run(shared: Arc<Shared>) {
 
 /// After a start, that is all groups, because the node may have failed in the middle of a change.
 async fn note_groups(shared: &Shared, is_start: bool) -> Result<(), StoreError> {
-    let since = (!is_start).then(|| Ts(shared.now().0 - DAY_US));
+    let since = (!is_start).then(|| shared.now() - DAY);
     let mut groups = shared
         .store
         .read(move |reader| reader.firing_groups(since))
@@ -70,7 +70,11 @@ async fn note_groups(shared: &Shared, is_start: bool) -> Result<(), StoreError> 
     Ok(())
 }
 
-async fn look_at(shared: &Arc<Shared>, group: &AlertGroup, since: Ts) -> Result<(), Refusal> {
+async fn look_at(
+    shared: &Arc<Shared>,
+    group: &AlertGroup,
+    since: SteadyTime,
+) -> Result<(), Refusal> {
     let (node, sought) = (Arc::clone(shared), group.clone());
     match shared
         .store
@@ -130,7 +134,7 @@ fn find_app(shared: &Shared, reader: &Reader, group: &AlertGroup) -> Result<Foun
         }
         if record
             .reported
-            .is_some_and(|time| time.0 > shared.now().0 - DAY_US)
+            .is_some_and(|time| time > shared.now() - DAY)
         {
             found = Found::MessagesOnTheirWay;
         }

@@ -27,8 +27,8 @@ mod text;
 use std::sync::Mutex;
 
 use chat_common::lock::lock;
-use chat_protocol::Ts;
 use chat_protocol::register::alerts::AlertGroup;
+use chat_protocol::time::SteadyTime;
 use tokio::sync::Notify;
 
 use self::agenda::Agenda;
@@ -37,7 +37,6 @@ use self::parts::Parts;
 pub(super) use self::stored::open_firings;
 use super::Paging;
 use crate::features::apps::RateLimits;
-use crate::job_order::after;
 
 /// Groups share this many locks, by their keys.
 const LOCKS: usize = 256;
@@ -83,12 +82,9 @@ impl Paging<'_> {
     }
 
     /// Lets the job try again after a pause. `since` is the steady time from which the group has been waiting.
-    fn look_again(&self, group: &AlertGroup, since: Ts) {
+    fn look_again(&self, group: &AlertGroup, since: SteadyTime) {
         let alerts = &self.state.alerts;
-        let due = after(
-            self.shared.steady(),
-            self.shared.notifications().waits().retry,
-        );
+        let due = self.shared.steady() + self.shared.notifications().waits().retry;
         lock(&alerts.agenda).note(group.clone(), since, due);
         alerts.agenda_changed.notify_one();
     }

@@ -4,9 +4,9 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 use chat_protocol::paging::report::REPORT_BYTES_MAX;
-use chat_protocol::{ErrorCode, Refusal, Ts, request};
+use chat_protocol::time::SteadyTime;
+use chat_protocol::{ErrorCode, Refusal, request};
 
-use crate::job_order::after;
 use crate::online::presence::SessionId;
 
 /// Maximum bytes of all unfinished reports.
@@ -17,7 +17,7 @@ const PART_WAIT: Duration = Duration::from_secs(30);
 
 /// Each session's unfinished report, with the time of its last part.
 #[derive(Default)]
-pub(in crate::features::paging) struct Parts(HashMap<SessionId, (String, Ts)>);
+pub(in crate::features::paging) struct Parts(HashMap<SessionId, (String, SteadyTime)>);
 
 impl Parts {
     /// Returns the report's JSON once it is whole.
@@ -28,7 +28,7 @@ impl Parts {
         &mut self,
         session: SessionId,
         part: request::ReportAlerts,
-        now: Ts,
+        now: SteadyTime,
     ) -> Result<Option<String>, Refusal> {
         self.drop_abandoned(now);
         let earlier = self.0.remove(&session).filter(|_| part.offset > 0);
@@ -63,8 +63,8 @@ impl Parts {
         Ok(None)
     }
 
-    pub(super) fn drop_abandoned(&mut self, now: Ts) {
-        self.0.retain(|_, (_, last)| now < after(*last, PART_WAIT));
+    pub(super) fn drop_abandoned(&mut self, now: SteadyTime) {
+        self.0.retain(|_, (_, last)| now < *last + PART_WAIT);
     }
 }
 
@@ -80,7 +80,7 @@ mod tests {
         offset: usize,
         length: usize,
         json: &str,
-        second: i64,
+        second: u64,
     ) -> Result<Option<String>, ErrorCode> {
         let part = request::ReportAlerts {
             room: RoomRef::parse("ops").unwrap(),
@@ -89,7 +89,11 @@ mod tests {
             json: json.to_owned(),
         };
         parts
-            .add(SessionId(session), part, Ts(second * 1_000_000))
+            .add(
+                SessionId(session),
+                part,
+                SteadyTime::after_start(Duration::from_secs(second)),
+            )
             .map_err(|refusal| refusal.code)
     }
 

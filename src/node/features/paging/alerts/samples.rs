@@ -3,12 +3,13 @@
 use chat_protocol::Ts;
 use chat_protocol::paging::report::{Alert, LeftOutState, Pairs, Report, ReportKind};
 use chat_protocol::requests::AlertKey;
+use chat_protocol::time::{MINUTE, micros};
 
 /// 2026-12-24 10:00 UTC.
 pub(super) const START: Ts = Ts(1_798_106_400_000_000);
 
 pub(super) fn minute(minute: i64) -> Ts {
-    Ts(START.0 + minute * 60_000_000)
+    START.shifted(minute * micros(MINUTE))
 }
 
 pub(super) fn pairs(pairs: &[(&str, &str)]) -> Pairs {

@@ -6,7 +6,7 @@ use std::ops::Range;
 use chat_protocol::paging::report::Report;
 use chat_protocol::register::alerts::{AlertGroup, History, LeftOut, Record, RecordStatus};
 use chat_protocol::requests::Firing;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::{DAY, micros};
 use chat_protocol::{MessageId, Nonce, Ts, Uid, VersionVector};
 
 use super::group::{Ends, Group, Message, Page, Post, Source};
@@ -60,7 +60,10 @@ impl Stored<'_> {
                 ..Message::new(urgent.id.nonce(), None, Some(page), Vec::new())
             }
         });
-        let generation = last_resolved.0.max(now.0 - now.0 % DAY_US).unsigned_abs();
+        let generation = last_resolved
+            .0
+            .max(now.0 - now.0 % micros(DAY))
+            .unsigned_abs();
         let history = History {
             generation,
             ..History::default()

@@ -384,7 +384,7 @@ fn limited(mut texts: impl Iterator<Item = String>) -> Vec<String> {
 }
 
 fn ended(start: Option<Ts>, end: Ts) -> String {
-    let seconds = start.map(|start| end.0.saturating_sub(start.0) / 1_000_000);
+    let seconds = start.map(|start| end.offset_us(start) / 1_000_000);
     match seconds.and_then(duration) {
         Some(duration) => format!("ended {}, after {duration}", utc(end)),
         None => format!("ended {}", utc(end)),

@@ -2,14 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use std::time::Duration;
 
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::days;
 use chat_protocol::{Ts, Uid};
 
 use super::{Basis, Roster};
 
 /// The comparison looks this far ahead, and also at the covers and planned rotations beyond.
-const YEAR_US: i64 = 366 * DAY_US;
+const YEAR: Duration = days(366);
 
 /// The times are ordered, and do not touch each other.
 #[derive(Debug, PartialEq)]
@@ -39,7 +40,7 @@ pub(crate) fn moved_shifts(before: &Roster, after: &Roster, at: Ts) -> BTreeMap<
 }
 
 fn compared_times(before: &Roster, after: &Roster, at: Ts) -> Vec<Range<Ts>> {
-    let year_from = |start: Ts| start..Ts(start.0 + YEAR_US);
+    let year_from = |start: Ts| start..start + YEAR;
     let mut times = vec![year_from(at)];
     for schedule in before.schedules.values().chain(after.schedules.values()) {
         let covers = schedule.covers_after(at);

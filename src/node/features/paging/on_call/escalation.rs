@@ -10,7 +10,6 @@ use std::time::Duration;
 use chat_protocol::{Ts, Uid};
 
 use super::{NEVER, Roster, Schedule};
-use crate::job_order::after;
 
 /// The longest wait for a group that stands in outside the working hours, if its devices reject a page.
 const FALLBACK_WAIT: Duration = Duration::from_secs(600);
@@ -229,7 +228,7 @@ fn plan<'a>(
 
 /// A step waits only as long as one of the previous step's people may still answer.
 fn end_of_wait(people: &[&Uid], since: Ts, wait: Duration, reach: &impl Fn(&Uid) -> Reach) -> Ts {
-    let usual_end = after(since, wait);
+    let usual_end = since + wait;
     let ends = people.iter().map(|uid| match reach(uid) {
         Reach::Reachable => usual_end,
         Reach::Unreachable => since,

@@ -23,7 +23,7 @@ use jiff::tz::TimeZone;
 pub(crate) use self::escalation::Reach;
 pub(crate) use self::roster::{Duty, Roster, empty_groups};
 pub(crate) use self::schedule::{Basis, Schedule, continue_from};
-use crate::clock::AGREEMENT_US;
+use crate::clock::AGREEMENT;
 
 /// The end of a shift that nothing follows.
 pub(crate) const NEVER: Ts = Ts(i64::MAX);
@@ -43,8 +43,8 @@ fn unchanged_since<T: PartialEq>(
     let present = value(time);
     let last = |time| boundaries(time).into_iter().filter(|at| *at <= time).max();
     let mut start = last(time);
-    while let Some(at) = start.filter(|at| value(Ts(at.0 - 1)) == present) {
-        start = last(Ts(at.0 - 1));
+    while let Some(at) = start.filter(|at| value(at.just_before()) == present) {
+        start = last(at.just_before());
     }
     start.unwrap_or_default()
 }
@@ -66,7 +66,7 @@ fn unchanged_until<T: PartialEq>(
 
 /// Returns the time from which an app's silence counts. A wrong clock may have dated the expectation in the future.
 pub(crate) fn silent_since(expected: &Expectation, last_beat: Ts, now: Ts) -> Ts {
-    if last_beat.0 > 0 && expected.at.0 - now.0 > AGREEMENT_US {
+    if last_beat.0 > 0 && expected.at.since(now) > AGREEMENT {
         last_beat
     } else {
         last_beat.max(expected.at)

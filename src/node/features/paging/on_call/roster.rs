@@ -12,7 +12,6 @@ use chat_protocol::{Ts, Uid};
 
 use super::{Basis, NEVER, Schedule, unchanged_since, unchanged_until};
 use crate::accounts::facts::Accounts;
-use crate::job_order::after;
 
 /// Wrong clocks and old zone data move a node's handovers by less than this.
 const DISAGREEMENT_MAX: Duration = Duration::from_secs(2 * 3600);
@@ -162,7 +161,7 @@ impl Roster {
             return None;
         }
         let was_early = handed_over_at > Some(duty.from)
-            && duty.until < after(now, DISAGREEMENT_MAX)
+            && duty.until < now + DISAGREEMENT_MAX
             && self.on_call(duty.until).people == members;
         (!was_early).then_some(duty.people)
     }

@@ -6,14 +6,13 @@ use chat_common::lock::lock;
 use chat_markup::signed_mentions;
 use chat_protocol::fact::on_call::PageCause;
 use chat_protocol::requests::{ACKNOWLEDGED, AlertKey, Urgency};
-use chat_protocol::time_units::HOUR_US;
-use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid};
+use chat_protocol::time::HOUR;
+use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey, Uid};
 
 use super::Addressees;
 use crate::accounts::facts::Urgent;
 use crate::features::paging::Paging;
 use crate::features::rooms;
-use crate::job_order::after;
 use crate::store::{Reader, StoreError};
 
 pub(crate) const PEOPLE_MAX: usize = 50;
@@ -109,14 +108,14 @@ impl Paging<'_> {
             }
         }
         self.check_limits(app, true).await.inspect_err(|refusal| {
-            let until = after(self.shared.steady(), REFUSAL_LASTS);
+            let until = self.shared.steady() + REFUSAL_LASTS;
             lock(&self.state.recent_refusals).insert(app.clone(), (until, refusal.clone()));
         })
     }
 
     async fn check_limits(&self, uid: &Uid, is_app: bool) -> Result<(), Refusal> {
         let shared = self.shared;
-        let hour_ago = Ts(shared.now().0 - HOUR_US);
+        let hour_ago = shared.now() - HOUR;
         let (in_hour, unresolved) = shared.accounts.read(|accounts| {
             let own = || accounts.urgent.of_author(uid);
             let in_hour = own().filter(|page| {

@@ -1,8 +1,10 @@
 //! The devices of the people who are paged: whether any can ring, when one was last confirmed, and the notice that a service has ended one.
 
+use std::time::Duration;
+
 use chat_protocol::fact::targets::{Target, TargetId};
 use chat_protocol::requests::UrgentAlert;
-use chat_protocol::time_units::{DAY_US, HOUR_US};
+use chat_protocol::time::{HOUR, days};
 use chat_protocol::{Refusal, RoomKey, Ts, Uid};
 
 use crate::features::notifications;
@@ -10,7 +12,7 @@ use crate::features::paging::Paging;
 use crate::features::paging::on_call::{NEVER, Reach};
 
 /// Before a shift, a person is asked for a test if their last confirmation is older than this.
-const CONFIRMATION_LASTS_US: i64 = 30 * DAY_US;
+const CONFIRMATION_LASTS: Duration = days(30);
 
 pub(crate) const ADD_DEVICE_ADVICE: &str =
     "Type `/notify` to add a device, and `/notify test` to try it.";
@@ -47,9 +49,7 @@ impl Paging<'_> {
             }
         };
         let now = self.shared.now();
-        let paged = self
-            .roster(group)
-            .paged(now, now, Ts(now.0 + HOUR_US), reach);
+        let paged = self.roster(group).paged(now, now, now + HOUR, reach);
         paged.iter().any(|(uid, _)| can_ring(uid))
     }
 
@@ -63,7 +63,7 @@ impl Paging<'_> {
 
     /// Returns whether the person should test a device for a shift that begins at this time, and can.
     pub(in crate::features::paging) fn needs_test(&self, uid: &Uid, shift_begins: Ts) -> bool {
-        let is_recent = |at: Ts| shift_begins.0 - at.0 <= CONFIRMATION_LASTS_US;
+        let is_recent = |at: Ts| shift_begins.since(at) <= CONFIRMATION_LASTS;
         let targets = notifications::usable_targets(self.shared, uid);
         !self.last_confirmation(uid).is_some_and(is_recent)
             && targets

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use chat_protocol::Refusal;
 use chat_protocol::requests::{ACKNOWLEDGED, URGENT_ROUNDS};
+use chat_protocol::time::micros;
 
 use crate::accounts::facts::Urgent;
 use crate::shared::Shared;
@@ -13,11 +14,10 @@ use crate::shared::Shared;
 const REMIND_AFTER_ROUNDS: u32 = 4 * URGENT_ROUNDS;
 
 pub(crate) async fn remind(shared: &Arc<Shared>, urgent: Urgent) -> Result<(), Refusal> {
-    let pause_us =
-        ((shared.notifications().waits().urgent * REMIND_AFTER_ROUNDS).as_micros() as i64).max(1);
+    let pause = shared.notifications().waits().urgent * REMIND_AFTER_ROUNDS;
     let id = urgent.id.clone();
     let now = shared.now();
-    if urgent.is_resolved() || now.0 - urgent.since.0 < pause_us {
+    if urgent.is_resolved() || now.since(urgent.since) < pause {
         return Ok(());
     }
     let state = shared
@@ -34,14 +34,14 @@ pub(crate) async fn remind(shared: &Arc<Shared>, urgent: Urgent) -> Result<(), R
         .read(move |reader| reader.reacted_at(&id, ACKNOWLEDGED, &by))
         .await?;
     // All nodes count alike, so their reminders have the same ids.
-    let number = (now.0 - acknowledged_at.unwrap_or(now).0) / pause_us;
+    let number = micros(now.since(acknowledged_at.unwrap_or(now))) / micros(pause).max(1);
     let topic = |number: i64| format!("still firing {number}");
     let previous = shared.replied_at(&urgent.id, &topic(number - 1)).await?;
     let is_sent = shared
         .replied_at(&urgent.id, &topic(number))
         .await?
         .is_some();
-    if number < 1 || is_sent || previous.is_some_and(|at| now.0 - at.0 < pause_us) {
+    if number < 1 || is_sent || previous.is_some_and(|at| now.since(at) < pause) {
         return Ok(());
     }
     let names = if urgent.cause.groups.is_empty() {

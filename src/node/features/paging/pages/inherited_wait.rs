@@ -2,7 +2,7 @@
 //! time, and would otherwise never be old enough to escalate.
 
 use chat_protocol::requests::ACKNOWLEDGED;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use chat_protocol::{Ts, Uid};
 
 use super::Addressees;
@@ -10,7 +10,6 @@ use crate::accounts::ALARMS_APP;
 use crate::accounts::facts::Urgent;
 use crate::features::paging::Paging;
 use crate::features::paging::ringing::rhythm::end_of_first_hour;
-use crate::job_order::after;
 use crate::store::{Reader, StoreError};
 
 impl Paging<'_> {
@@ -25,7 +24,7 @@ impl Paging<'_> {
     ) -> Option<i64> {
         let now = self.shared.now();
         let waits = self.shared.notifications().waits();
-        let earliest = self.shared.clock.earliest_date(DAY_US);
+        let earliest = self.shared.clock.earliest_date(DAY);
         let mut earlier = self.shared.accounts.read(|accounts| {
             let own = accounts.urgent.of_author(app);
             Vec::from_iter(own.filter(|page| page.since > earliest).cloned())
@@ -46,7 +45,7 @@ impl Paging<'_> {
         let read = move |reader: &Reader| node.paging().unanswered_since(reader, earlier, now);
         // A damaged database must not keep the message from paging.
         let start = self.shared.store.read(read).await.ok()??;
-        Some(now.0 - start.0).filter(|waited| *waited > 0)
+        Some(now.offset_us(start)).filter(|waited| *waited > 0)
     }
 
     /// A storm has hundreds of pages, so it reads only the messages that can decide.
@@ -71,7 +70,7 @@ impl Paging<'_> {
                 answered_after = answered_after.max(page.since);
             } else if !page.is_resolved() {
                 // The extra round lets a page be open when the owners are due to hear of it.
-                let over = after(end_of_first_hour(page.waiting_since(), waits), waits.urgent);
+                let over = end_of_first_hour(page.waiting_since(), waits) + waits.urgent;
                 let start = if now < over {
                     page.waiting_since()
                 } else {

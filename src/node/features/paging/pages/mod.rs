@@ -13,7 +13,7 @@ use chat_common::lock::lock;
 use chat_markup::{excerpt, headline};
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::{ACKNOWLEDGED, URGENT_ROUNDS, Urgency, UrgentAlert, UrgentMessage};
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use chat_protocol::{RoomKey, Uid};
 
 pub(crate) use self::responders::{Addressees, Responders};
@@ -60,7 +60,7 @@ impl Paging<'_> {
     /// Returns the pages that clients list, the oldest first: those of the last day, and of any age each
     /// [lasting](Urgent::lasts) one, until a day after it was resolved. A forward step of the clock makes none of them older.
     pub(in crate::features::paging) fn listed_pages(&self) -> Vec<Urgent> {
-        let earliest = self.shared.clock.earliest_date(DAY_US);
+        let earliest = self.shared.clock.earliest_date(DAY);
         let mut all = self
             .shared
             .accounts
@@ -72,7 +72,7 @@ impl Paging<'_> {
     /// Returns whether the page counts as resolved because of its age alone.
     pub(in crate::features::paging) fn has_lapsed(&self, page: &Urgent) -> bool {
         let beginning = || self.shared.clock.beginning_of(&page.id, page.since);
-        !page.lasts() && beginning().0 <= self.shared.now().0 - DAY_US
+        !page.lasts() && beginning() <= self.shared.now() - DAY
     }
 
     /// Leaves out the messages that this node does not have.

@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, HashSet};
 use chat_common::lock::lock;
 use chat_markup::fold_name;
 use chat_protocol::requests::UrgentAlert;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use chat_protocol::{MessageId, RoomKey, Ts, Uid};
 
 use crate::accounts::facts::Urgent;
@@ -84,7 +84,7 @@ impl Paging<'_> {
         let room = &urgent.room;
         let author = urgent.id.uid();
         let now = self.shared.now().max(since);
-        let first_day_ends = Ts(since.0 + DAY_US);
+        let first_day_ends = since + DAY;
         let mut added = Vec::new();
         let mut may_acknowledge = HashSet::from_iter(urgent.people.clone());
         for group in &urgent.cause.groups {
@@ -98,7 +98,7 @@ impl Paging<'_> {
             ));
             // Going through all shifts since then would cost more with each day. The group's versions have their people.
             if now > first_day_ends {
-                let day_ago = Ts(now.0 - DAY_US);
+                let day_ago = now - DAY;
                 added.extend(roster.paged(day_ago, day_ago, now, reach));
             }
             self.shared.accounts.read(|accounts| {

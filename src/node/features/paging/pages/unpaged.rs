@@ -6,10 +6,10 @@ use std::time::Duration;
 use chat_common::lock::lock;
 use chat_protocol::health::{Alarm, AlarmKind};
 use chat_protocol::register::alerts::AlertGroup;
-use chat_protocol::{MessageId, Refusal, RoomKey, Ts, Uid};
+use chat_protocol::time::SteadyTime;
+use chat_protocol::{MessageId, Refusal, RoomKey, Uid};
 
 use crate::features::paging::Paging;
-use crate::job_order::after;
 
 /// Nothing tries again to page for a message that is no alert, or tells its end. So it counts for this long.
 const REJECTION_COUNTS: Duration = Duration::from_secs(3600);
@@ -22,7 +22,7 @@ pub(crate) struct Unpaged {
     /// The job of `alerts` finds these again after a restart.
     waiting: BTreeMap<AlertGroup, Vec<Waiting>>,
     /// Each with its room, and the steady time until which it counts.
-    rejected: BTreeMap<MessageId, (Waiting, RoomKey, Ts)>,
+    rejected: BTreeMap<MessageId, (Waiting, RoomKey, SteadyTime)>,
 }
 
 #[derive(Clone)]
@@ -42,7 +42,7 @@ impl Unpaged {
         }
     }
 
-    fn all(&mut self, now: Ts) -> Vec<(Waiting, RoomKey)> {
+    fn all(&mut self, now: SteadyTime) -> Vec<(Waiting, RoomKey)> {
         self.rejected.retain(|_, (.., until)| now < *until);
         let waiting = self.waiting.iter().flat_map(|(group, messages)| {
             messages
@@ -74,7 +74,7 @@ impl Paging<'_> {
                 alerts: 1,
                 why: refusal.message.clone(),
             };
-            let until = after(self.shared.steady(), REJECTION_COUNTS);
+            let until = self.shared.steady() + REJECTION_COUNTS;
             lock(&self.state.unpaged)
                 .rejected
                 .insert(id.clone(), (message, room.clone(), until));

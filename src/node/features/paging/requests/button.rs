@@ -8,7 +8,7 @@ use chat_common::spawn::SpawnBoxed;
 use chat_protocol::bridge::asks::Acknowledged;
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::paging::AckToken;
-use chat_protocol::time_units::{DAY_US, HOUR_US};
+use chat_protocol::time::{DAY, HOUR};
 use chat_protocol::{ErrorCode, Refusal, counted};
 use tokio::time::timeout;
 
@@ -101,7 +101,7 @@ async fn acknowledge_pages(shared: &Arc<Shared>, token: &AckToken) -> Result<usi
     unknown += not_yet_own.len();
     acknowledge_as(shared, &token.uid, &own).await?;
     // A page is listed for longer than its token lasts. Only one of 0.7.0, which rang for an hour, may go an hour earlier.
-    if unknown > 0 && shared.now().0 - token.sent_at.0 < DAY_US - HOUR_US {
+    if unknown > 0 && shared.now().since(token.sent_at) < DAY - HOUR {
         let message = format!(
             "this server has not heard of {} of this notification yet: try again in a moment",
             counted(unknown, "page")
@@ -116,7 +116,7 @@ async fn confirm_device(shared: Arc<Shared>, token: AckToken) -> Result<(), Refu
     let _alone = shared.redeeming.lock().await;
     let last = shared.paging().confirmed_at(&token.uid, &token.device);
     let now = shared.now();
-    if last.is_some_and(|last| now.0 - last.0 < DAY_US) {
+    if last.is_some_and(|last| now.since(last) < DAY) {
         return Ok(());
     }
     let change = Change::TargetConfirmed {

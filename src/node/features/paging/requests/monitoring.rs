@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use chat_common::lock::lock;
-use chat_protocol::limits::{CLOCK_AHEAD_MAX_US, LINE_BYTES_MAX};
+use chat_protocol::limits::{CLOCK_AHEAD_MAX, LINE_BYTES_MAX};
 use chat_protocol::paging::report::Report;
 use chat_protocol::register::Register;
 use chat_protocol::register::alerts::{AlertGroup, LeftOut};
@@ -12,7 +12,7 @@ use chat_protocol::{ErrorCode, Refusal, RoomKey, Ts, answer, request};
 use tokio::task::spawn_blocking;
 
 use super::messages::forbidden;
-use crate::clock::AGREEMENT_US;
+use crate::clock::AGREEMENT;
 use crate::features::paging::alerts::GroupOfApp;
 use crate::features::paging::pages::beginning::PEOPLE_MAX;
 use crate::handler::{RequestContext, RequestError};
@@ -77,7 +77,7 @@ fn parse_report(json: &str, now: Ts) -> Result<Report, Refusal> {
     // A time from a wrong clock would outlast the true reports that follow.
     report.time = report
         .time
-        .filter(|time| (1..now.0 + CLOCK_AHEAD_MAX_US).contains(&time.0));
+        .filter(|time| (Ts(1)..now + CLOCK_AHEAD_MAX).contains(time));
     Ok(report)
 }
 
@@ -122,7 +122,7 @@ pub(crate) async fn alive(
         .store_rows(vec![register.beat_row(
             stored,
             now,
-            stored.time().0 - now.0 > AGREEMENT_US,
+            stored.time().since(now) > AGREEMENT,
         )])
         .await?;
     Ok(answer::Done {})

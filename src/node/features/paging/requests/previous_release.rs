@@ -37,7 +37,7 @@ pub(crate) async fn open_alerts(
         found.sort_by_key(|(message, _)| message.ts);
         Ok(found)
     };
-    let seconds_since = |time: Ts| (shared.now().0 - time.0) / 1_000_000;
+    let seconds_since = |time: Ts| shared.now().offset_us(time) / 1_000_000;
     let mut messages = Vec::new();
     let mut unresolved = Vec::new();
     let mut count = 0;

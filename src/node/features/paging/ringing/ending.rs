@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use chat_protocol::health::Fitness;
 use chat_protocol::requests::{ACKNOWLEDGED, Urgency};
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use chat_protocol::{Refusal, Ts};
 
 use crate::accounts::facts::Urgent;
@@ -67,5 +67,5 @@ async fn try_to_resolve(shared: &Shared, page: Urgent) -> Result<(), Refusal> {
 fn is_a_day_ago(shared: &Shared, time: Ts) -> bool {
     shared
         .expiry_time()
-        .is_some_and(|now| now.0 - time.0 >= DAY_US)
+        .is_some_and(|now| now.since(time) >= DAY)
 }

@@ -21,7 +21,7 @@ use chat_common::ticks;
 use chat_protocol::fact::on_call::PageCause;
 use chat_protocol::health::NodeFrame;
 use chat_protocol::requests::Urgency;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::{DAY, SteadyTime};
 use chat_protocol::{MessageId, Refusal, ServerFrame, Ts, Uid};
 use tokio::time::{sleep, sleep_until, timeout_at};
 
@@ -29,11 +29,10 @@ use self::rhythm::end_of_first_hour;
 use self::rounds::Rounds;
 pub(crate) use self::unanswered::is_unanswered_reply;
 use self::watchlist::Watchlist;
-use super::on_call::NEVER;
 use super::pages::{LISTED_MAX, UrgentState};
 use crate::accounts::facts::Urgent;
 use crate::features::notifications::{Slots, Waits};
-use crate::job_order::{JobOrder, Order, after};
+use crate::job_order::{JobOrder, Order};
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 use crate::store::StoreError;
@@ -156,7 +155,7 @@ impl Ringing {
             };
             let Some(state) = states.remove(&page.id) else {
                 // The message of a recent page may still be on its way.
-                if is_caught_up && now.0 - page.since.0 >= DAY_US {
+                if is_caught_up && now.since(page.since) >= DAY {
                     self.rest(page, None);
                 }
                 continue;
@@ -195,7 +194,7 @@ impl Ringing {
             let paging = self.shared.paging();
             self.watchlist.update(paging.listed_pages());
             let is_listed = |id: &MessageId| self.watchlist.contains(id);
-            lock(&paging.state.pager).forget_before(Ts(now.0 - DAY_US), is_listed);
+            lock(&paging.state.pager).forget_before(now - DAY, is_listed);
         }
     }
 
@@ -210,7 +209,7 @@ impl Ringing {
         let hour_ends = end_of_first_hour(state.urgent.since, waits);
         let wait_ends = end_of_first_hour(state.urgent.waiting_since(), waits);
         // A node that starts catches up on the reports of the last day only.
-        let is_timely = now.0 - hour_ends.0 < DAY_US;
+        let is_timely = now.since(hour_ends) < DAY;
         let is_answered_late = state.acknowledged_by.is_some()
             && hour_ends <= now
             && (is_timely || notes.waited_at.is_some());
@@ -237,9 +236,9 @@ impl Ringing {
     fn rest(&mut self, page: Urgent, state: Option<&UrgentState>) {
         let shared = &self.shared;
         let until = if page.is_resolved() {
-            NEVER
+            SteadyTime::NEVER
         } else {
-            after(shared.steady(), shared.notifications().waits().urgent)
+            shared.steady() + shared.notifications().waits().urgent
         };
         self.watchlist.rest(&page.id, until);
         if ending::may_be_over(shared, &page, state)

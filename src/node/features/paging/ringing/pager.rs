@@ -23,9 +23,9 @@ use chat_protocol::requests::URGENT_ROUNDS;
 use chat_protocol::{MessageId, Ts, Uid};
 
 use super::rhythm::{long_round, round_at, start_of_round};
-use crate::clock::{AGREEMENT_US, unless_future};
+use crate::clock::{AGREEMENT, unless_future};
 use crate::features::notifications::{FailureKind, Waits};
-use crate::job_order::{JobOrder, Order, after};
+use crate::job_order::{JobOrder, Order};
 use crate::support::injected_faults::{InjectedFault, is_injected};
 
 #[derive(Default)]
@@ -111,7 +111,7 @@ impl Pager {
             }
             known.not_before = known
                 .not_before
-                .max(unless_future(heard.not_before, after(now, ASKED_MAX)));
+                .max(unless_future(heard.not_before, now + ASKED_MAX));
             device.next_repeat = device.next_repeat.max(known.not_before);
         }
     }
@@ -202,10 +202,10 @@ impl Pager {
         let is_due = |page: &Page| {
             let round = round_at(page.since, waits, now);
             let pace = match next_round(page) {
-                _ if is_new(page) => after(device.reached_at, collecting),
+                _ if is_new(page) => device.reached_at + collecting,
                 Some(next) if next > URGENT_ROUNDS => device.next_repeat.max(next_long_round),
                 None if round > URGENT_ROUNDS => {
-                    after(device.next_repeat, long_round(waits) - waits.urgent)
+                    device.next_repeat + (long_round(waits) - waits.urgent)
                 }
                 Some(_) | None => device.next_repeat,
             };
@@ -220,7 +220,7 @@ impl Pager {
             };
             let mut retry_at = device.retry.map_or(Ts(0), |retry| retry.at);
             if is_new(page) && page.from > device.tried_at {
-                retry_at = retry_at.min(after(device.tried_at, waits.retry));
+                retry_at = retry_at.min(device.tried_at + waits.retry);
             }
             next_round(page).is_none_or(|next| next <= round)
                 && turns.next(first_turn, retry_at) <= now
@@ -249,7 +249,7 @@ impl Pager {
         let rounds = |page: &Page| round_at(page.since, waits, tried_at) + 1;
         let round_ends = start_of_round(oldest.since, waits, rounds(oldest));
         // The pause holds for all pages of the device, so a long round must not lengthen it.
-        let round_ends = round_ends.min(after(tried_at, waits.urgent));
+        let round_ends = round_ends.min(tried_at + waits.urgent);
         device.is_sending = false;
         let mut retry = device.retry.take().unwrap_or(Retry {
             round_ends,
@@ -259,12 +259,12 @@ impl Pager {
         let pause_ends = match result {
             // A single page keeps to its own rounds, but one that has come late is not followed by the next at once.
             Ok(()) if sent.pages.len() == 1 && !oldest.is_continued => {
-                round_ends.max(after(now, waits.urgent / 2))
+                round_ends.max(now + waits.urgent / 2)
             }
-            Ok(()) => after(tried_at, waits.urgent),
-            Err(FailureKind::Passing(asked)) => after(now, retry.backoff.fail(asked)),
+            Ok(()) => tried_at + waits.urgent,
+            Err(FailureKind::Passing(asked)) => now + retry.backoff.fail(asked),
             Err(FailureKind::Gone | FailureKind::Unauthorized | FailureKind::Rejected) => {
-                after(now, waits.urgent)
+                now + waits.urgent
             }
         };
         device.retry = result.is_err().then_some(Retry {
@@ -292,7 +292,7 @@ impl Pager {
     /// waiting only for its next notification.
     pub(crate) fn reaches(&self, target: &TargetId, waits: Waits, now: Ts) -> bool {
         let is_recent =
-            |device: &Device| after(device.reached_at, waits.urgent + waits.patience()) >= now;
+            |device: &Device| device.reached_at + waits.urgent + waits.patience() >= now;
         self.devices.get(target).is_some_and(is_recent) && !self.fails(target, waits, now)
     }
 
@@ -315,7 +315,7 @@ impl Pager {
     /// Returns whether this node's last attempt has failed or hangs, and no other node has got through since.
     fn fails(&self, target: &TargetId, waits: Waits, now: Ts) -> bool {
         self.devices.get(target).is_some_and(|device| {
-            let hangs = device.is_sending && after(device.tried_at, waits.request) < now;
+            let hangs = device.is_sending && device.tried_at + waits.request < now;
             (hangs || device.retry.is_some()) && device.reached_at < device.tried_at
         })
     }
@@ -337,9 +337,9 @@ impl Pager {
                 .copied()
                 .unwrap_or_default();
             if progress.rounds == 0 && (device_fails || progress.not_before > now) {
-                let end = after(page.from.max(paged.known_since), waits.patience());
+                let end = page.from.max(paged.known_since) + waits.patience();
                 // In a storm, the first attempt comes late. The next node must still have had its turn.
-                let end = end.max(after(now, waits.turn * 2));
+                let end = end.max(now + waits.turn * 2);
                 paged.rejections.entry(bundle.target.clone()).or_insert(end);
             }
         }
@@ -368,10 +368,10 @@ impl Pager {
         let due = self.devices.iter_mut().filter(|(target, device)| {
             !device.resolved.is_empty()
                 && !has_pages(target)
-                && after(device.tell_resolved_at, waits.idle) <= now
+                && device.tell_resolved_at + waits.idle <= now
         });
         let taken = due.map(|(target, device)| {
-            device.tell_resolved_at = after(now, waits.urgent);
+            device.tell_resolved_at = now + waits.urgent;
             (target.clone(), std::mem::take(&mut device.resolved))
         });
         taken.collect()
@@ -385,7 +385,7 @@ impl Pager {
             .map(|device| device.reached_at)
             .fold(self.looked_at, Ts::max);
         self.looked_at = now;
-        if latest.0 - now.0 > AGREEMENT_US {
+        if latest.since(now) > AGREEMENT {
             self.devices.clear();
             for paged in self.messages.values_mut() {
                 paged

@@ -6,14 +6,13 @@ use chat_protocol::Ts;
 use chat_protocol::requests::URGENT_ROUNDS;
 
 use crate::features::notifications::Waits;
-use crate::job_order::after;
 
 /// A round after the first hour is as long as this many of the first hour.
 const SLOWDOWN: u32 = 6;
 
 /// Returns the round of a page that has begun at `since`, from 0.
 pub(crate) fn round_at(since: Ts, waits: Waits, now: Ts) -> u32 {
-    let short_rounds = (now.0 - since.0).max(0) / (waits.urgent.as_micros() as i64).max(1);
+    let short_rounds = now.since(since).as_micros() / waits.urgent.as_micros().max(1);
     let short_rounds = u32::try_from(short_rounds).unwrap_or(u32::MAX);
     match short_rounds.checked_sub(URGENT_ROUNDS) {
         Some(later) => URGENT_ROUNDS + later / SLOWDOWN,
@@ -24,7 +23,7 @@ pub(crate) fn round_at(since: Ts, waits: Waits, now: Ts) -> u32 {
 pub(crate) fn start_of_round(since: Ts, waits: Waits, round: u32) -> Ts {
     let short = round.min(URGENT_ROUNDS);
     let long = round - short;
-    after(since, waits.urgent * short + long_round(waits) * long)
+    since + waits.urgent * short + long_round(waits) * long
 }
 
 pub(crate) fn end_of_first_hour(since: Ts, waits: Waits) -> Ts {
@@ -37,6 +36,8 @@ pub(super) fn long_round(waits: Waits) -> Duration {
 
 #[cfg(test)]
 mod tests {
+    use chat_protocol::time::MINUTE;
+
     use super::*;
 
     #[test]
@@ -44,10 +45,10 @@ mod tests {
         let waits = Waits::default();
         let three_years = 3 * 365 * 24 * 60;
         for (round, minute) in [(1, 5), (12, 60), (13, 90), (52_570, three_years)] {
-            let start = Ts(minute * 60_000_000);
+            let start = Ts(0) + minute * MINUTE;
             assert_eq!(start_of_round(Ts(0), waits, round), start);
             assert_eq!(round_at(Ts(0), waits, start), round);
-            assert_eq!(round_at(Ts(0), waits, Ts(start.0 - 1)), round - 1);
+            assert_eq!(round_at(Ts(0), waits, start.just_before()), round - 1);
         }
     }
 }

@@ -15,7 +15,7 @@ use chat_protocol::{MessageId, Ts, Uid};
 use super::pager::{Bundle, Page};
 use crate::features::notifications::{self, Content, Excerpt, FailureKind, Slots};
 use crate::features::paging::pages::UrgentState;
-use crate::job_order::{JobOrder, after};
+use crate::job_order::JobOrder;
 use crate::shared::Shared;
 use crate::store::{Reader, StoreError};
 
@@ -277,7 +277,7 @@ fn alarm(
                 .iter()
                 .any(|(_, progress)| progress.rounds > 0)
     };
-    let why = if !job_order.has_turn(after(urgent.since, patience), Default::default(), now) {
+    let why = if !job_order.has_turn(urgent.since + patience, Default::default(), now) {
         return None;
     } else if devices.is_empty() {
         "they have no notification device, are banned, or have silenced it"

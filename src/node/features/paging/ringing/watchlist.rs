@@ -3,7 +3,8 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-use chat_protocol::{MessageId, Ts};
+use chat_protocol::MessageId;
+use chat_protocol::time::SteadyTime;
 
 use crate::accounts::facts::Urgent;
 
@@ -16,12 +17,12 @@ pub(super) struct Watchlist<Notes> {
     pages: HashMap<MessageId, Watched<Notes>>,
     awake: HashSet<MessageId>,
     /// The other pages, by the end of their rest.
-    resting: BTreeSet<(Ts, MessageId)>,
+    resting: BTreeSet<(SteadyTime, MessageId)>,
 }
 
 struct Watched<Notes> {
     page: Urgent,
-    rests_until: Option<Ts>,
+    rests_until: Option<SteadyTime>,
     notes: Notes,
 }
 
@@ -55,7 +56,7 @@ impl<Notes: Default> Watchlist<Notes> {
     }
 
     /// Returns the pages to read now, the oldest first. They stay awake until [`Watchlist::rest`] is called.
-    pub(super) fn due(&mut self, now: Ts) -> Vec<Urgent> {
+    pub(super) fn due(&mut self, now: SteadyTime) -> Vec<Urgent> {
         let rested = self.resting.iter().take_while(|(until, _)| *until <= now);
         for id in Vec::from_iter(rested.take(WOKEN_MAX).map(|(_, id)| id.clone())) {
             self.wake(id);
@@ -65,7 +66,7 @@ impl<Notes: Default> Watchlist<Notes> {
         due
     }
 
-    pub(super) fn rest(&mut self, id: &MessageId, until: Ts) {
+    pub(super) fn rest(&mut self, id: &MessageId, until: SteadyTime) {
         if self.awake.remove(id)
             && let Some(watched) = self.pages.get_mut(id)
         {
@@ -105,10 +106,16 @@ impl<Notes: Default> Watchlist<Notes> {
 
 #[cfg(test)]
 mod tests {
-    use chat_protocol::RoomKey;
+    use std::time::Duration;
+
     use chat_protocol::fact::on_call::PageCause;
+    use chat_protocol::{RoomKey, Ts};
 
     use super::*;
+
+    fn second(number: u64) -> SteadyTime {
+        SteadyTime::after_start(Duration::from_secs(number))
+    }
 
     fn page(number: usize) -> Urgent {
         let id = MessageId::parse(&format!("p3x9q8hd72nb.{number}")).unwrap();
@@ -122,10 +129,10 @@ mod tests {
         }
     }
 
-    fn resting(pages: &[Urgent], until: Ts) -> Watchlist<()> {
+    fn resting(pages: &[Urgent], until: SteadyTime) -> Watchlist<()> {
         let mut list = Watchlist::default();
         list.update(pages.to_vec());
-        assert_eq!(list.due(Ts(0)), pages);
+        assert_eq!(list.due(second(0)), pages);
         pages.iter().for_each(|page| list.rest(&page.id, until));
         list
     }
@@ -133,25 +140,25 @@ mod tests {
     #[test]
     fn a_look_reads_few_of_the_resting_pages_and_each_has_its_turn() {
         let pages = Vec::from_iter((0..=WOKEN_MAX).map(page));
-        let mut list = resting(&pages, Ts(10));
+        let mut list = resting(&pages, second(10));
         list.update(pages);
-        assert!(list.due(Ts(9)).is_empty());
+        assert!(list.due(second(9)).is_empty());
         for count in [WOKEN_MAX, 1, 0] {
-            let due = list.due(Ts(10));
+            let due = list.due(second(10));
             assert_eq!(due.len(), count);
-            due.iter().for_each(|page| list.rest(&page.id, Ts(20)));
+            due.iter().for_each(|page| list.rest(&page.id, second(20)));
         }
     }
 
     #[test]
     fn a_new_fact_ends_a_rest_and_a_page_that_is_not_listed_leaves_nothing() {
-        let mut list = resting(&[page(1), page(2)], Ts(10));
+        let mut list = resting(&[page(1), page(2)], second(10));
         let resolved = Urgent {
             resolved_at: Some(Ts(5)),
             ..page(1)
         };
         list.update(vec![resolved.clone()]);
-        assert_eq!(list.due(Ts(5)), [resolved]);
+        assert_eq!(list.due(second(5)), [resolved]);
         assert!(list.resting.is_empty());
     }
 }

@@ -4,19 +4,21 @@
 
 use std::collections::HashMap;
 use std::hash::{BuildHasher, RandomState};
+use std::time::Duration;
 
 use chat_protocol::password::Password;
-use chat_protocol::{ErrorCode, NameKey, Refusal, Ts, Uid};
+use chat_protocol::time::{SteadyTime, days};
+use chat_protocol::{ErrorCode, NameKey, Refusal, Uid};
 
 /// Number of wrong passwords in a row that are allowed before sign-in is blocked.
 const FREE_TRIES: u32 = 10;
 
-/// How long sign-in is blocked after a wrong password, at least and at most, in microseconds.
-const WAIT_MIN_US: i64 = 1_000_000;
-const WAIT_MAX_US: i64 = 3600 * 1_000_000;
+/// How long sign-in is blocked after a wrong password, at least and at most.
+const WAIT_MIN: Duration = Duration::from_secs(1);
+const WAIT_MAX: Duration = Duration::from_hours(1);
 
-/// A user name's count of wrong passwords is reset after this many microseconds without a sign-in attempt.
-const FORGOTTEN_AFTER_US: i64 = 24 * 3600 * 1_000_000;
+/// A user name's count of wrong passwords is reset after this time without a sign-in attempt.
+const FORGOTTEN_AFTER: Duration = days(1);
 
 /// Maximum number of user names to track. Beyond it, the names with the fewest failed attempts are dropped.
 const NAMES_MAX: usize = 50_000;
@@ -38,17 +40,17 @@ pub struct FailedSignIns {
 #[derive(Clone, Copy, Debug)]
 struct Tries {
     count: u32,
-    last: Ts,
+    last: SteadyTime,
     /// Short hashes of the last wrong passwords, which may be typos of the right one. A guess that has one of them by
     /// chance is not counted.
     wrong: [Option<u16>; 3],
 }
 
 impl Tries {
-    fn wait_us(self) -> i64 {
+    fn wait(self) -> Duration {
         match self.count.checked_sub(FREE_TRIES) {
-            None | Some(0) => 0,
-            Some(over) => (WAIT_MIN_US << (over - 1).min(12)).min(WAIT_MAX_US),
+            None | Some(0) => Duration::ZERO,
+            Some(over) => (WAIT_MIN * 2u32.pow((over - 1).min(12))).min(WAIT_MAX),
         }
     }
 }
@@ -60,19 +62,19 @@ impl FailedSignIns {
     ///
     /// # Errors
     /// `rate_limited`, if password sign-in for this name is blocked.
-    pub fn begin(&mut self, name: &NameKey, now: Ts) -> Result<(), Refusal> {
+    pub fn begin(&mut self, name: &NameKey, now: SteadyTime) -> Result<(), Refusal> {
         let tries = self.names.get(name).copied();
-        let tries = tries.filter(|tries| now.0 - tries.last.0 < FORGOTTEN_AFTER_US);
+        let tries = tries.filter(|tries| now.since(tries.last) < FORGOTTEN_AFTER);
         let tries = tries.unwrap_or(Tries {
             count: 0,
             last: now,
             wrong: [None; 3],
         });
-        let left_us = tries.last.0 + tries.wait_us() - now.0;
-        if left_us > 0 {
-            let seconds = (left_us - 1) / 1_000_000 + 1;
+        let left = (tries.last + tries.wait()).since(now);
+        if !left.is_zero() {
+            let seconds = left.as_micros().div_ceil(1_000_000);
             return Err(Refusal {
-                retry_after_ms: u64::try_from(left_us / 1_000 + 1).ok(),
+                retry_after_ms: u64::try_from(left.as_millis() + 1).ok(),
                 ..Refusal::new(
                     ErrorCode::RateLimited,
                     format!("too many wrong passwords for this name; try again in {seconds} s"),
@@ -144,7 +146,7 @@ mod tests {
 
     use super::*;
 
-    const SECOND: i64 = 1_000_000;
+    const SECOND: Duration = Duration::from_secs(1);
 
     fn key(name: &str) -> NameKey {
         UserName::parse(name).unwrap().key()
@@ -154,29 +156,29 @@ mod tests {
     fn after_ten_wrong_passwords_each_further_one_doubles_the_wait() {
         let mut failed = FailedSignIns::default();
         let alice = key("alice");
-        let mut now = 0;
+        let mut now = SteadyTime::START;
         for _ in 0..10 {
-            assert_eq!(failed.begin(&alice, Ts(now)), Ok(()));
+            assert_eq!(failed.begin(&alice, now), Ok(()));
         }
         for wait in [1, 2, 4, 8] {
-            assert_eq!(failed.begin(&alice, Ts(now)), Ok(()));
-            let refusal = failed.begin(&alice, Ts(now)).unwrap_err();
+            assert_eq!(failed.begin(&alice, now), Ok(()));
+            let refusal = failed.begin(&alice, now).unwrap_err();
             assert!(
                 refusal.message.ends_with(&format!(" {wait} s")),
                 "{}",
                 refusal.message
             );
-            assert_eq!(failed.begin(&key("bob"), Ts(now)), Ok(()));
+            assert_eq!(failed.begin(&key("bob"), now), Ok(()));
             failed.clear(&key("bob"));
             now += wait * SECOND;
         }
         for _ in 0..20 {
-            assert_eq!(failed.begin(&alice, Ts(now)), Ok(()));
+            assert_eq!(failed.begin(&alice, now), Ok(()));
             now += 3600 * SECOND;
         }
         failed.clear(&alice);
-        assert_eq!(failed.begin(&alice, Ts(now)), Ok(()));
-        assert_eq!(failed.begin(&alice, Ts(now)), Ok(()));
+        assert_eq!(failed.begin(&alice, now), Ok(()));
+        assert_eq!(failed.begin(&alice, now), Ok(()));
     }
 
     #[test]
@@ -185,7 +187,7 @@ mod tests {
         let alice = key("alice");
         let former = Password::parse("tea at five, please").unwrap();
         for _ in 0..3 * FREE_TRIES {
-            assert_eq!(failed.begin(&alice, Ts(0)), Ok(()));
+            assert_eq!(failed.begin(&alice, SteadyTime::START), Ok(()));
             failed.note_wrong(&alice, &former);
         }
     }
@@ -195,7 +197,7 @@ mod tests {
         let mut failed = FailedSignIns::default();
         let alice = key("alice");
         for _ in 0..3 * FREE_TRIES {
-            assert_eq!(failed.begin(&alice, Ts(0)), Ok(()));
+            assert_eq!(failed.begin(&alice, SteadyTime::START), Ok(()));
             failed.cancel(&alice);
         }
     }
@@ -204,11 +206,13 @@ mod tests {
     fn a_flood_of_names_does_not_free_a_name_that_has_to_wait() {
         let mut failed = FailedSignIns::default();
         let alice = key("alice");
-        while failed.begin(&alice, Ts(0)).is_ok() {}
+        while failed.begin(&alice, SteadyTime::START).is_ok() {}
         for n in 0..2 * NAMES_MAX {
-            failed.begin(&key(&format!("guess{n}")), Ts(0)).unwrap();
+            failed
+                .begin(&key(&format!("guess{n}")), SteadyTime::START)
+                .unwrap();
         }
-        assert!(failed.begin(&alice, Ts(0)).is_err());
+        assert!(failed.begin(&alice, SteadyTime::START).is_err());
         assert!(failed.names.len() <= NAMES_MAX);
     }
 }

@@ -6,11 +6,12 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::time::Duration;
 
 use chat_common::listen::counted_address;
-use chat_protocol::{ErrorCode, Refusal, Ts};
+use chat_protocol::time::SteadyTime;
+use chat_protocol::{ErrorCode, Refusal};
 
-/// How long further sign-in attempts from an IP address must wait after a wrong code or password, in microseconds. The
-/// pause is short, because many people may share the address of a proxy.
-const PAUSE_US: i64 = 1_000_000;
+/// How long further sign-in attempts from an IP address must wait after a wrong code or password. The pause is short,
+/// because many people may share the address of a proxy.
+const PAUSE: Duration = Duration::from_secs(1);
 
 /// Maximum sign-in attempts from one IP address that can queue up during a pause. They are all checked when the pause
 /// ends, so an attacker gets about this many guesses per second.
@@ -33,7 +34,7 @@ pub struct SignInPauses {
 
 #[derive(Clone, Copy, Debug)]
 struct SignInPause {
-    ends: Ts,
+    ends: SteadyTime,
     /// The number of sign-in attempts that are waiting for this pause to end.
     waiting: u32,
 }
@@ -43,13 +44,13 @@ impl SignInPauses {
     ///
     /// # Errors
     /// `rate_limited`, if too many attempts from this IP address are waiting.
-    pub fn begin(&mut self, address: IpAddr, now: Ts) -> Result<Duration, Refusal> {
+    pub fn begin(&mut self, address: IpAddr, now: SteadyTime) -> Result<Duration, Refusal> {
         let key = self.key(address);
         let pause = self.by_address.get_mut(&key);
         let Some(pause) = pause.filter(|pause| now < pause.ends) else {
             return Ok(Duration::ZERO);
         };
-        let left = Duration::from_micros((pause.ends.0 - now.0).unsigned_abs());
+        let left = pause.ends.since(now);
         if pause.waiting >= WAITING_MAX {
             return Err(Refusal {
                 retry_after_ms: u64::try_from(left.as_millis() + 1).ok(),
@@ -64,14 +65,14 @@ impl SignInPauses {
     }
 
     /// Begins a pause after a wrong code or password, unless the address is already paused.
-    pub fn start(&mut self, address: IpAddr, now: Ts) {
+    pub fn start(&mut self, address: IpAddr, now: SteadyTime) {
         if self.by_address.len() >= ADDRESSES_MAX {
             self.by_address.retain(|_, pause| now < pause.ends);
         }
         let key = self.key(address);
         let is_paused = |pause: &SignInPause| now < pause.ends;
         if !self.by_address.get(&key).is_some_and(is_paused) {
-            let ends = Ts(now.0 + PAUSE_US);
+            let ends = now + PAUSE;
             self.by_address
                 .insert(key, SignInPause { ends, waiting: 0 });
         }
@@ -95,6 +96,10 @@ mod tests {
 
     const HALF: Duration = Duration::from_millis(500);
 
+    fn at_ms(ms: u64) -> SteadyTime {
+        SteadyTime::after_start(Duration::from_millis(ms))
+    }
+
     fn address(n: u32) -> IpAddr {
         Ipv4Addr::from_bits(0x0a00_0000 + n).into()
     }
@@ -102,31 +107,34 @@ mod tests {
     #[test]
     fn tries_from_an_address_wait_together_for_the_end_of_one_pause() {
         let mut pauses = SignInPauses::default();
-        assert_eq!(pauses.begin(address(1), Ts(0)), Ok(Duration::ZERO));
-        pauses.start(address(1), Ts(0));
+        assert_eq!(
+            pauses.begin(address(1), SteadyTime::START),
+            Ok(Duration::ZERO)
+        );
+        pauses.start(address(1), SteadyTime::START);
         // Another wrong code does not prolong the pause for the attempts that are already waiting.
-        pauses.start(address(1), Ts(400_000));
+        pauses.start(address(1), at_ms(400));
         for _ in 0..WAITING_MAX {
-            assert_eq!(pauses.begin(address(1), Ts(500_000)), Ok(HALF));
+            assert_eq!(pauses.begin(address(1), at_ms(500)), Ok(HALF));
         }
-        let refusal = pauses.begin(address(1), Ts(500_000)).unwrap_err();
+        let refusal = pauses.begin(address(1), at_ms(500)).unwrap_err();
         assert_eq!(refusal.retry_after_ms, Some(501));
-        assert_eq!(pauses.begin(address(2), Ts(500_000)), Ok(Duration::ZERO));
+        assert_eq!(pauses.begin(address(2), at_ms(500)), Ok(Duration::ZERO));
 
-        pauses.start(address(1), Ts(1_000_000));
-        assert_eq!(pauses.begin(address(1), Ts(1_500_000)), Ok(HALF));
-        assert_eq!(pauses.begin(address(1), Ts(2_000_000)), Ok(Duration::ZERO));
+        pauses.start(address(1), at_ms(1000));
+        assert_eq!(pauses.begin(address(1), at_ms(1500)), Ok(HALF));
+        assert_eq!(pauses.begin(address(1), at_ms(2000)), Ok(Duration::ZERO));
     }
 
     #[test]
     fn a_guesser_with_very_many_addresses_has_to_wait_too() {
         let mut pauses = SignInPauses::default();
         for n in 0..20_000 {
-            pauses.start(address(n), Ts(0));
+            pauses.start(address(n), SteadyTime::START);
         }
         assert!(pauses.by_address.len() <= ADDRESSES_MAX + 1);
-        assert_eq!(pauses.begin(address(30_000), Ts(500_000)), Ok(HALF));
-        pauses.start(address(1), Ts(2_000_000));
+        assert_eq!(pauses.begin(address(30_000), at_ms(500)), Ok(HALF));
+        pauses.start(address(1), at_ms(2000));
         assert_eq!(pauses.by_address.len(), 1);
     }
 }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use chat_protocol::fact::{Author, Change, Fact, UsedCode};
 use chat_protocol::requests::FactorSetup;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::{DAY, micros};
 use chat_protocol::{ErrorCode, NameKey, Refusal, Uid, UserName};
 use tokio::time::{Instant, sleep};
 
@@ -99,7 +99,7 @@ async fn spend(
         code.or_else(|| totp::find_recovery_code(&factor.salt, &factor.recovery, typed))
     else {
         if has_used_free_tries(shared, &guesses) {
-            let topic = format!("guesses {}", shared.now().0 / DAY_US);
+            let topic = format!("guesses {}", shared.now().0 / micros(DAY));
             shared.tell_member(uid, &topic, GUESSES_NOTICE).await?;
         }
         return Err(refused(match key {

@@ -2,10 +2,13 @@
 //!
 //! The nodes store no seed: it follows from a salt and the cluster's secret, so no backup without the secret has it.
 
+use std::time::Duration;
+
 use chat_protocol::Ts;
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::fact::UsedCode;
 use chat_protocol::requests::FactorSetup;
+use chat_protocol::time::micros;
 use data_encoding::BASE32_NOPAD;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use ring::hmac;
@@ -13,7 +16,7 @@ use ring::hmac;
 use crate::accounts::facts::SeedKey;
 
 /// The only values that all authenticator apps support.
-const STEP_US: i64 = 30_000_000;
+const STEP: Duration = Duration::from_secs(30);
 const DIGITS: usize = 6;
 const SEED_BYTES: usize = 20;
 
@@ -75,7 +78,7 @@ pub(super) fn setup(
 /// and wrong clocks.
 pub(super) fn find_step(key: &SeedKey, salt: &str, typed: &str, now: Ts) -> Option<UsedCode> {
     let seed = seed(key, salt);
-    let present = now.0 / STEP_US;
+    let present = now.0 / micros(STEP);
     // Hashes compare in constant time.
     let typed = blake3::hash(typed.replace([' ', '-'], "").as_bytes());
     let is_typed = |step: &i64| blake3::hash(code_at(&seed, *step).as_bytes()) == typed;
@@ -146,7 +149,7 @@ mod tests {
         let mut typed = code_at(&seed(&[1; 32], "salt"), 100);
         typed.insert(3, ' ');
         let found = [98, 99, 100, 101, 102]
-            .map(|step| find_step(&[1; 32], "salt", &typed, Ts(step * STEP_US)).is_some());
+            .map(|step| find_step(&[1; 32], "salt", &typed, Ts(step * micros(STEP))).is_some());
         assert_eq!(found, [false, true, true, true, false]);
     }
 }

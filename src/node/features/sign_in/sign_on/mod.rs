@@ -15,7 +15,7 @@ use chat_protocol::bridge::asks::{SignOn, SignOnAnswer, SignOnChoice};
 use chat_protocol::presence::UserRecord;
 use chat_protocol::soft::DeviceRecord;
 use chat_protocol::text::device_name;
-use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
+use chat_protocol::{ErrorCode, Refusal, Uid};
 
 use self::claims::Claim;
 use super::devices::make_room_for_device;
@@ -164,7 +164,7 @@ fn issue_token(shared: &Shared, request: &SignOn, uid: &Uid) -> Result<String, R
         let after = i64::from(accounts.has_random_password(uid));
         let sign_in = DeviceSignIn {
             at: accounts.next_sign_in(uid, now),
-            password_at: Ts(accounts.password_at(uid).0 + after),
+            password_at: accounts.password_at(uid).shifted(after),
         };
         (
             accounts.get(uid).and_then(|account| account.name.clone()),

@@ -12,7 +12,6 @@ use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
 use chat_common::ticks;
-use chat_protocol::Ts;
 use chat_protocol::health::{NodeFrame, NodeReport};
 use tokio::time::sleep;
 
@@ -66,7 +65,7 @@ fn inherit_nodes(shared: &Shared) {
         for node in nodes {
             record
                 .roster
-                .inherit(&node.name, Ts(now.0 - node.down_s as i64 * 1_000_000));
+                .inherit(&node.name, now - Duration::from_secs(node.down_s));
         }
     }
 }

@@ -12,6 +12,7 @@ use chat_protocol::fact::Rank;
 use chat_protocol::health::units::duration;
 use chat_protocol::health::{ALARM_NONCE_PREFIX, AlarmKind, Health, ToldAlarm};
 use chat_protocol::text::clean;
+use chat_protocol::time::micros;
 use chat_protocol::{ErrorCode, MessageId, Nonce, Refusal, RoomKey, RoomRef, Uid, UserName};
 use futures_util::future::join_all;
 use tokio::time::{sleep, timeout};
@@ -58,7 +59,7 @@ pub(super) async fn tell(shared: Arc<Shared>) {
         let Some(notice) = notice.filter(|_| retry_at <= Instant::now()) else {
             continue;
         };
-        let nonce = |room: &RoomKey| nonce(&notice, room, &health, shared.health.minute_us());
+        let nonce = |room: &RoomKey| nonce(&notice, room, &health, shared.health.minute());
         match post(&shared, compose(&notice), nonce).await {
             Ok(false) => {}
             Ok(true) => {
@@ -92,7 +93,7 @@ pub(super) async fn tell_of_crash(shared: Arc<Shared>) {
         return;
     }
     // A node that keeps crashing sends one message in an hour.
-    let hour = watch.started().0 / (60 * watch.minute_us());
+    let hour = watch.started().0 / micros(60 * watch.minute());
     let text = format!(
         "The node `{name}` is running again after an unclean shutdown, such as a crash, a power cut or a disk failure. To find the cause, run `journalctl -u chat-node` on its machine."
     );
@@ -262,7 +263,7 @@ fn compose(notice: &Notice) -> String {
     }
     for (seen_at, told) in notice.ended.iter().take(LISTED_MAX) {
         let mut line = heading("Over:", told);
-        let seconds = u64::try_from((seen_at.0 - told.since.0) / 1_000_000).unwrap_or(0);
+        let seconds = seen_at.since(told.since).as_secs();
         line.push_str(&format!(", after {}", duration(seconds)));
         message.line(line);
     }
@@ -292,14 +293,14 @@ fn nonce(
     notice: &Notice,
     room: &RoomKey,
     health: &Health,
-    minute_us: i64,
+    minute: Duration,
 ) -> Result<Nonce, Refusal> {
     let about = Vec::from_iter(
         notice
             .told()
             .map(|alarm| (&alarm.key, alarm.is_over, alarm.returns)),
     );
-    let period = health.time.0 / (10 * minute_us);
+    let period = health.time.0 / micros(10 * minute);
     let hash = digest(&serde_json::json!([about, room.to_string(), period]).to_string());
     let mut kinds = notice.begun.iter().map(|(_, told)| &told.key.0);
     let prefix = if notice.begun.is_empty() {

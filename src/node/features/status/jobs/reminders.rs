@@ -6,7 +6,7 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use chat_protocol::fact::Rank;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::{DAY, micros};
 use chat_protocol::{Ts, Uid};
 use jiff::tz::TimeZone;
 use tokio::time::sleep;
@@ -16,13 +16,13 @@ use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 
 /// A second factor is asked for again after this many days.
-const FACTOR_DAYS: i64 = 3;
+const FACTOR_DAYS: u32 = 3;
 
 /// An external member is told their end date again so many days before it.
-const END_DAYS: i64 = 3;
+const END_DAYS: u32 = 3;
 
 /// Owners are asked again after this many days to replace a banned person's webhooks.
-const WEBHOOK_DAYS: i64 = 7;
+const WEBHOOK_DAYS: u32 = 7;
 
 /// Maximum webhooks that one reminder names, so that it fits into a message.
 const WEBHOOKS_NAMED_MAX: usize = 50;
@@ -82,7 +82,7 @@ fn of_sign_on(accounts: &Accounts, uid: &Uid, now: Ts) -> Option<Reminder> {
     let limit = accounts
         .sign_on_limit(uid)
         .filter(|limit| limit.is_near(now))?;
-    let when = if limit.until.0 - now.0 > DAY_US {
+    let when = if limit.until.since(now) > DAY {
         "three days"
     } else {
         "a day"
@@ -107,7 +107,7 @@ fn of_second_factor(accounts: &Accounts, uid: &Uid, now: Ts) -> Option<Reminder>
         None => "This chat requires two-factor authentication",
     };
     Some(Reminder {
-        topic: format!("second factor {}", now.0 / (FACTOR_DAYS * DAY_US)),
+        topic: format!("second factor {}", now.0 / micros(FACTOR_DAYS * DAY)),
         text: format!("{why}. To set it up, type `/2fa on`."),
     })
 }
@@ -115,7 +115,7 @@ fn of_second_factor(accounts: &Accounts, uid: &Uid, now: Ts) -> Option<Reminder>
 /// One comes when the date is set, and one when it is near.
 fn of_end_date(accounts: &Accounts, uid: &Uid, now: Ts) -> Option<Reminder> {
     let until = accounts.external(uid)?.until.filter(|until| *until > now)?;
-    let is_near = until.0 - now.0 < END_DAYS * DAY_US;
+    let is_near = until.since(now) < END_DAYS * DAY;
     let date = until.format(&TimeZone::UTC, "%Y-%m-%d at %H:%M UTC");
     Some(Reminder {
         topic: format!("end date {} {is_near}", until.0),
@@ -147,7 +147,7 @@ fn of_banned_creators(accounts: &Accounts, now: Ts) -> Option<Reminder> {
         names += &format!(" and {unnamed} more");
     }
     let creators = Vec::from_iter(creators).join(" ");
-    let week = now.0 / (WEBHOOK_DAYS * DAY_US);
+    let week = now.0 / micros(WEBHOOK_DAYS * DAY);
     Some(Reminder {
         topic: format!("webhooks of {creators} {week}"),
         text: format!(

@@ -3,11 +3,12 @@
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
+use chat_protocol::Uid;
 use chat_protocol::names::UserName;
 use chat_protocol::presence::Face;
-use chat_protocol::{Ts, Uid};
+use chat_protocol::time::SteadyTime;
 
-use super::{BATCH_INTERVAL_US, ONE_BY_ONE_MAX};
+use super::{BATCH_INTERVAL, ONE_BY_ONE_MAX};
 
 /// The sort key of a room's user list: the name, ignoring case, and then the uid.
 #[derive(Debug)]
@@ -22,7 +23,7 @@ pub(super) struct RoomUsers {
     /// Each user's presence change that has not yet been announced to the room.
     pub(super) pending: BTreeMap<Uid, PendingChange>,
     /// When the room last got a batch of changes. The next batch comes a second later at the earliest.
-    pub(super) batch_at: Option<Ts>,
+    pub(super) batch_at: Option<SteadyTime>,
 }
 
 /// A change that waits for the room's next batch. It combines all changes of the user since the
@@ -77,10 +78,10 @@ impl RoomUsers {
         self.by_name.len() <= ONE_BY_ONE_MAX && self.pending.is_empty()
     }
 
-    pub(super) fn is_batch_due(&self, now: Ts) -> bool {
+    pub(super) fn is_batch_due(&self, now: SteadyTime) -> bool {
         // `now` should never be earlier than the last batch. If it is, the batch is due, so that a
         // wrong clock cannot hold it back.
         self.batch_at
-            .is_none_or(|at| now < at || now.0 - at.0 >= BATCH_INTERVAL_US)
+            .is_none_or(|at| now < at || now.since(at) >= BATCH_INTERVAL)
     }
 }

@@ -86,16 +86,16 @@ proptest! {
                     } else {
                         n2.enter(session, &lobby());
                     }
-                    n2.take_changes().map(|batch| n1.change("n2", batch, Ts(now)).notices).unwrap_or_default()
+                    n2.take_changes().map(|batch| n1.change("n2", batch, steady(now)).notices).unwrap_or_default()
                 }
             };
-            n1.heard("n2", None, Ts(now));
-            notices.extend(n1.tick(Ts(now)));
+            n1.heard("n2", None, steady(now));
+            notices.extend(n1.tick(steady(now)));
             for notice in &notices {
                 client.apply(notice, now);
             }
         }
-        for notice in n1.tick(Ts(now + 2 * SECOND)) {
+        for notice in n1.tick(steady(now + 2 * SECOND)) {
             client.apply(&notice, now + 2 * SECOND);
         }
         let users = n1.users(&lobby(), usize::MAX).into_iter();
@@ -125,9 +125,9 @@ proptest! {
             while let Some(batch) = nodes[at].take_changes() {
                 for to in (0..3).filter(|to| *to != at && !lost) {
                     let name = format!("n{}", at + 1);
-                    if nodes[to].change(&name, batch.clone(), Ts(now)).ask_snapshot {
+                    if nodes[to].change(&name, batch.clone(), steady(now)).ask_snapshot {
                         for part in nodes[at].our_snapshot() {
-                            nodes[to].snapshot(&name, part, Ts(now));
+                            nodes[to].snapshot(&name, part, steady(now));
                         }
                     }
                 }
@@ -140,7 +140,7 @@ proptest! {
                 while nodes[from].take_changes().is_some() {}
                 for to in (0..3).filter(|to| *to != from) {
                     for part in nodes[from].our_snapshot() {
-                        nodes[to].snapshot(&format!("n{}", from + 1), part, Ts(0));
+                        nodes[to].snapshot(&format!("n{}", from + 1), part, steady(0));
                     }
                 }
             }

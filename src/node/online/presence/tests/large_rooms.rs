@@ -13,15 +13,21 @@ fn joins_are_announced_singly_up_to_100_users_and_in_batches_above() {
     assert_eq!(open_in(&mut n1, 100, &nth_user(100), &lobby()), []);
     assert_eq!(open_in(&mut n1, 101, &nth_user(101), &lobby()), []);
     assert_eq!(n1.away(SessionId(5), true, Ts(1)), []);
-    assert_eq!(describe_all(&n1.tick(Ts(SECOND))), ["lobby: +3 -0, 102"]);
-    assert_eq!(n1.tick(Ts(3 * SECOND)), [], "nothing has changed");
+    assert_eq!(
+        describe_all(&n1.tick(steady(SECOND))),
+        ["lobby: +3 -0, 102"]
+    );
+    assert_eq!(n1.tick(steady(3 * SECOND)), [], "nothing has changed");
     // The room shrinks to 99 users, so that it gets a separate notice of each change again. But the changes since the
     // last batch still come as a batch.
     n1.leave(SessionId(0), &lobby());
     n1.leave(SessionId(1), &lobby());
     n1.leave(SessionId(2), &lobby());
     assert_eq!(n1.total(&lobby()), 99);
-    assert_eq!(describe_all(&n1.tick(Ts(4 * SECOND))), ["lobby: +0 -3, 99"]);
+    assert_eq!(
+        describe_all(&n1.tick(steady(4 * SECOND))),
+        ["lobby: +0 -3, 99"]
+    );
     assert_eq!(
         describe_all(&n1.leave(SessionId(3), &lobby())),
         ["lobby: user3 left (leave), 98"]
@@ -35,7 +41,7 @@ fn a_user_who_leaves_before_the_next_batch_is_never_announced() {
         open_in(&mut n1, n as u64, &nth_user(n), &lobby());
     }
     n1.leave(SessionId(100), &lobby());
-    assert_eq!(n1.tick(Ts(SECOND)), []);
+    assert_eq!(n1.tick(steady(SECOND)), []);
     assert_eq!(
         describe_all(&open_in(&mut n1, 200, &nth_user(200), &room("ops"))),
         ["ops: user200 joined, 1"]
@@ -52,12 +58,16 @@ fn a_room_gets_at_most_one_batch_a_second() {
     for n in 0..=100 {
         open_in(&mut n1, n as u64, &nth_user(n), &lobby());
     }
-    assert_eq!(n1.tick(Ts(SECOND)).len(), 1);
+    assert_eq!(n1.tick(steady(SECOND)).len(), 1);
     open_in(&mut n1, 101, &nth_user(101), &lobby());
-    assert_eq!(n1.tick(Ts(2 * SECOND - 1)), []);
-    assert_eq!(n1.tick(Ts(2 * SECOND)).len(), 1);
+    assert_eq!(n1.tick(steady(2 * SECOND - 1)), []);
+    assert_eq!(n1.tick(steady(2 * SECOND)).len(), 1);
     open_in(&mut n1, 102, &nth_user(102), &lobby());
-    assert_eq!(n1.tick(Ts(0)).len(), 1, "a clock set back holds nothing");
+    assert_eq!(
+        n1.tick(steady(0)).len(),
+        1,
+        "a clock set back holds nothing"
+    );
 }
 
 #[test]
@@ -73,7 +83,7 @@ fn ten_thousand_joins_are_announced_in_batches_of_a_thousand() {
     let (far, ask) = send_changes(&mut n1, "n1", &mut n2, 0);
     assert_eq!((far.len(), ask), (100, false));
     let batches: Vec<String> = (1..=12)
-        .flat_map(|second| describe_all(&n1.tick(Ts(second * SECOND))))
+        .flat_map(|second| describe_all(&n1.tick(steady(second * SECOND))))
         .collect();
     let mut expected = vec!["lobby: +1000 -0, 10000"; 9];
     expected.push("lobby: +900 -0, 10000");
@@ -95,14 +105,14 @@ fn a_large_user_snapshot_takes_effect_when_its_last_part_arrives() {
     let last = parts.pop().unwrap();
     let first = parts.pop().unwrap();
     assert_eq!((first.more, first.users.len()), (true, 5_000));
-    n2.snapshot("n1", first.clone(), Ts(0));
+    n2.snapshot("n1", first.clone(), steady(0));
     assert_eq!(n2.total(&lobby()), 0);
     // The link breaks. On the next link, n1 sends its list of users (the snapshot) again from the first part.
-    n2.lost("n1", Ts(1));
-    n2.snapshot("n1", first, Ts(2));
-    n2.snapshot("n1", last, Ts(2));
+    n2.lost("n1", steady(1));
+    n2.snapshot("n1", first, steady(2));
+    n2.snapshot("n1", last, steady(2));
     assert_eq!(n2.total(&lobby()), 5_001);
-    assert!(!n2.heard("n1", Some(n1.our_place()), Ts(3)));
+    assert!(!n2.heard("n1", Some(n1.our_place()), steady(3)));
 }
 
 #[test]

@@ -5,9 +5,17 @@ mod large_rooms;
 mod local_sessions;
 mod remote_nodes;
 
+use std::time::Duration;
+
+use chat_protocol::time::SteadyTime;
+
 use super::*;
 
 const SECOND: i64 = 1_000_000;
+
+fn steady(us: i64) -> SteadyTime {
+    SteadyTime::after_start(Duration::from_micros(us.unsigned_abs()))
+}
 
 fn uid(text: &str) -> Uid {
     Uid::parse(text).unwrap()
@@ -60,7 +68,7 @@ fn send_changes(
     let mut told = Vec::new();
     let mut ask = false;
     while let Some(batch) = from.take_changes() {
-        let heard = to.change(name, batch, Ts(now));
+        let heard = to.change(name, batch, steady(now));
         told.extend(heard.notices.iter().map(describe));
         ask |= heard.ask_snapshot;
     }
@@ -71,7 +79,7 @@ fn send_snapshot(from: &Presence, name: &str, to: &mut Presence, now: i64) -> Ve
     let parts = from.our_snapshot();
     let notices = parts
         .into_iter()
-        .flat_map(|part| to.snapshot(name, part, Ts(now)));
+        .flat_map(|part| to.snapshot(name, part, steady(now)));
     notices.map(|notice| describe(&notice)).collect()
 }
 

@@ -57,13 +57,13 @@ fn a_node_notices_a_lost_presence_change_and_recovers_with_a_snapshot() {
     let (_, again) = send_changes(&mut n1, "n1", &mut n2, 2);
     assert!(!again, "it has been asked for already");
     assert!(
-        n2.heard("n1", Some(n1.our_place()), Ts(3)),
+        n2.heard("n1", Some(n1.our_place()), steady(3)),
         "but may be lost"
     );
     assert_eq!(send_snapshot(&n1, "n1", &mut n2, 4).len(), 3);
-    assert!(!n2.heard("n1", Some(n1.our_place()), Ts(5)));
+    assert!(!n2.heard("n1", Some(n1.our_place()), steady(5)));
     // The missed batch arrives late and has no effect, because the snapshot already contained its changes.
-    let heard = n2.change("n1", lost, Ts(6));
+    let heard = n2.change("n1", lost, steady(6));
     assert_eq!(heard, Heard::default());
     assert_eq!(n2.total(&lobby()), 3);
 }
@@ -75,7 +75,7 @@ fn a_lost_last_change_is_noticed_when_the_peer_reports_its_position() {
     send_snapshot(&n1, "n1", &mut n2, 0);
     open_in(&mut n1, 1, &record("aaaa", "alice", 0), &lobby());
     n1.take_changes().unwrap();
-    assert!(n2.heard("n1", Some(n1.our_place()), Ts(1)));
+    assert!(n2.heard("n1", Some(n1.our_place()), steady(1)));
 }
 
 #[test]
@@ -105,7 +105,7 @@ fn an_older_snapshot_changes_nothing() {
     while n1.take_changes().is_some() {}
     send_snapshot(&n1, "n1", &mut n2, 0);
     for part in old {
-        assert_eq!(n2.snapshot("n1", part, Ts(1)), []);
+        assert_eq!(n2.snapshot("n1", part, steady(1)), []);
     }
     assert_eq!(n2.total(&lobby()), 1);
 }
@@ -116,14 +116,14 @@ fn users_of_a_node_silent_for_ten_seconds_leave_until_it_returns() {
     let mut n2 = node("n2");
     open_in(&mut n1, 1, &record("aaaa", "alice", 0), &lobby());
     send_snapshot(&n1, "n1", &mut n2, 0);
-    n2.heard("n1", None, Ts(5 * SECOND));
-    assert_eq!(n2.tick(Ts(15 * SECOND - 1)), []);
+    n2.heard("n1", None, steady(5 * SECOND));
+    assert_eq!(n2.tick(steady(15 * SECOND - 1)), []);
     assert_eq!(
-        describe_all(&n2.tick(Ts(15 * SECOND))),
+        describe_all(&n2.tick(steady(15 * SECOND))),
         ["lobby: alice left (lost), 0"]
     );
     assert!(!n2.is_here(&uid("aaaa")));
-    assert!(n2.heard("n1", Some(n1.our_place()), Ts(20 * SECOND)));
+    assert!(n2.heard("n1", Some(n1.our_place()), steady(20 * SECOND)));
     assert_eq!(
         send_snapshot(&n1, "n1", &mut n2, 20 * SECOND),
         ["lobby: alice joined, 1"]
@@ -136,12 +136,12 @@ fn a_link_restored_within_ten_seconds_shows_nobody_leaving() {
     let mut n2 = node("n2");
     open_in(&mut n1, 1, &record("aaaa", "alice", 0), &lobby());
     send_snapshot(&n1, "n1", &mut n2, 0);
-    n2.lost("n1", Ts(SECOND));
-    assert_eq!(n2.tick(Ts(9 * SECOND)), []);
+    n2.lost("n1", steady(SECOND));
+    assert_eq!(n2.tick(steady(9 * SECOND)), []);
     assert_eq!(send_snapshot(&n1, "n1", &mut n2, 9 * SECOND), NONE);
-    assert_eq!(n2.tick(Ts(12 * SECOND)), []);
-    n2.lost("n1", Ts(12 * SECOND));
-    assert_eq!(n2.tick(Ts(19 * SECOND)).len(), 1, "last heard at 9 s");
+    assert_eq!(n2.tick(steady(12 * SECOND)), []);
+    n2.lost("n1", steady(12 * SECOND));
+    assert_eq!(n2.tick(steady(19 * SECOND)).len(), 1, "last heard at 9 s");
 }
 
 #[test]
@@ -152,9 +152,9 @@ fn a_user_who_moves_to_another_node_is_not_seen_to_leave() {
     open_in(&mut n1, 1, &alice, &lobby());
     send_snapshot(&n1, "n1", &mut n2, 0);
     // n1 is lost, and Alice reconnects to n2 within a second. So no notice may say that she has left.
-    n2.lost("n1", Ts(SECOND));
+    n2.lost("n1", steady(SECOND));
     assert_eq!(open_in(&mut n2, 1, &alice, &lobby()), []);
-    assert_eq!(n2.tick(Ts(15 * SECOND)), []);
+    assert_eq!(n2.tick(steady(15 * SECOND)), []);
     assert_eq!((n2.total(&lobby()), n2.is_local(&uid("aaaa"))), (1, true));
     assert_eq!(
         describe_all(&n2.close(SessionId(1), LeaveReason::Quit)),
@@ -189,7 +189,7 @@ fn a_users_latest_away_state_applies_on_all_nodes() {
         ["lobby: alice away false"]
     );
     // n1 is lost. Alice must not fall back to the older away state that n1 had reported.
-    assert_eq!(n2.tick(Ts(30 * SECOND)), []);
+    assert_eq!(n2.tick(steady(30 * SECOND)), []);
     assert!(!n2.users(&lobby(), 1)[0].away);
 }
 
@@ -239,9 +239,9 @@ fn a_rename_is_announced_in_all_rooms_and_reorders_the_user_lists() {
     let expected = [r#"["lobby", "ops"]: alice is zoe"#];
     assert_eq!(describe_all(&notices), expected);
     assert_eq!(names(&n1, &lobby()), ["bob", "zoe"]);
-    n2.heard("n1", Some(place), Ts(1));
+    n2.heard("n1", Some(place), steady(1));
     for part in n1.our_snapshot() {
-        assert_eq!(describe_all(&n2.snapshot("n1", part, Ts(2))), expected);
+        assert_eq!(describe_all(&n2.snapshot("n1", part, steady(2))), expected);
     }
     assert_eq!(names(&n2, &lobby()), ["bob", "zoe"]);
     assert_eq!(n2.bearers(&name("alice").key()).count(), 0);

@@ -1,3 +1,7 @@
+use std::time::Duration;
+
+use chat_protocol::time::SteadyTime;
+
 use super::*;
 
 const SECOND: Duration = Duration::from_secs(1);
@@ -6,9 +10,13 @@ const SECOND: Duration = Duration::from_secs(1);
 struct Node {
     progress: Progress,
     own: OwnState,
-    now: Moment,
+    now: SteadyTime,
     /// How far the machine's clock is ahead of `now`. A suspension adds to it.
     clock_ahead: Duration,
+}
+
+fn second(number: u32) -> SteadyTime {
+    SteadyTime::after_start(number * SECOND)
 }
 
 fn origin(name: &str) -> Origin {
@@ -24,7 +32,7 @@ impl Node {
         let mut node = Node {
             progress: Progress::default(),
             own: OwnState::default(),
-            now: Moment::ZERO,
+            now: SteadyTime::START,
             clock_ahead: 3_600 * SECOND,
         };
         node.own.roster = roster
@@ -37,7 +45,7 @@ impl Node {
     }
 
     fn look(&mut self) -> &Progress {
-        let wall = Ts((self.now + self.clock_ahead).as_micros() as i64);
+        let wall = Ts(0) + self.now.since_start() + self.clock_ahead;
         self.progress.heartbeat(self.now, wall);
         self.progress.compare(self.now, self.own.clone());
         &self.progress
@@ -95,11 +103,14 @@ fn a_node_catches_up_although_people_keep_writing() {
     node.hears("n2", [100, 0, 0]);
     node.run(2);
     assert_eq!(
-        node.hears("n2", [130, 0, 0]).up_to_date_as_of(2 * SECOND),
+        node.hears("n2", [130, 0, 0]).up_to_date_as_of(second(2)),
         None
     );
     let progress = node.stores([110, 0, 0]);
-    assert_eq!(progress.up_to_date_as_of(2 * SECOND), Some(Moment::ZERO));
+    assert_eq!(
+        progress.up_to_date_as_of(second(2)),
+        Some(SteadyTime::START)
+    );
     assert_eq!(progress.missing().events, 20);
 }
 
@@ -107,7 +118,7 @@ fn a_node_catches_up_although_people_keep_writing() {
 fn a_linked_node_that_has_announced_nothing_may_have_anything() {
     let mut node = Node::knowing(&["n2", "n3"]);
     node.own.linked.insert("n3".to_owned());
-    assert_eq!(node.hears("n2", [0; 3]).up_to_date_as_of(SECOND), None);
+    assert_eq!(node.hears("n2", [0; 3]).up_to_date_as_of(second(1)), None);
 }
 
 #[test]
@@ -169,11 +180,18 @@ fn a_node_that_is_paused_again_and_again_still_sends() {
 #[test]
 fn a_new_node_is_filling_but_one_that_fetches_an_import_is_not() {
     let mut node = Node::knowing(&["n2"]);
-    assert!(node.hears("n2", [5000, 0, 0]).is_filling(Moment::ZERO));
-    assert!(node.stores([4999, 0, 0]).is_filling(FILLING_AFTER));
-    assert!(!node.stores([5000, 0, 0]).is_filling(FILLING_AFTER));
+    assert!(node.hears("n2", [5000, 0, 0]).is_filling(SteadyTime::START));
+    assert!(
+        node.stores([4999, 0, 0])
+            .is_filling(second(0) + FILLING_AFTER)
+    );
+    assert!(
+        !node
+            .stores([5000, 0, 0])
+            .is_filling(second(0) + FILLING_AFTER)
+    );
     node.run(2);
-    assert!(!node.hears("n2", [900_000, 0, 0]).is_filling(60 * SECOND));
+    assert!(!node.hears("n2", [900_000, 0, 0]).is_filling(second(60)));
 }
 
 #[test]
@@ -181,7 +199,7 @@ fn a_node_whose_only_peer_is_lost_is_not_filling() {
     let mut node = Node::knowing(&["n2"]);
     node.hears("n2", [5000, 0, 0]);
     node.own.linked.clear();
-    assert!(!node.look().is_filling(60 * SECOND));
+    assert!(!node.look().is_filling(second(60)));
 }
 
 #[test]
@@ -242,9 +260,9 @@ fn two_nodes_that_were_paused_together_wait_for_the_third() {
 #[test]
 fn only_a_new_or_restored_node_is_filling_because_of_soft_rows() {
     let mut node = Node::knowing(&["n2"]);
-    assert!(!node.hears("n2", [0, 0, 5000]).is_filling(60 * SECOND));
+    assert!(!node.hears("n2", [0, 0, 5000]).is_filling(second(60)));
     node.progress.lacks_soft_rows = true;
-    assert!(node.look().is_filling(60 * SECOND));
+    assert!(node.look().is_filling(second(60)));
 }
 
 #[test]
@@ -254,5 +272,5 @@ fn a_new_node_that_was_filled_counts_like_any_other_after_a_pause() {
     node.hears("n2", [1; 3]);
     node.stores([1; 3]);
     node.now += 60 * SECOND;
-    assert!(!node.hears("n2", [1, 1, 5000]).is_filling(60 * SECOND));
+    assert!(!node.hears("n2", [1, 1, 5000]).is_filling(second(60)));
 }

@@ -144,7 +144,7 @@ impl Poller {
 
     fn compare_clocks(&self, other: &ReachableNode) {
         let clock = self.node.clock();
-        let ahead_us = other.node.clock().own().0 - clock.own().0;
+        let ahead_us = other.node.clock().own().offset_us(clock.own());
         clock.record_offset(&other.name, ahead_us);
         clock.keep();
     }

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use chat_protocol::fact::on_call::ScheduleEdit;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use chat_protocol::{ErrorCode, Refusal, Ts};
 use jiff::tz::TimeZone;
 
@@ -84,7 +84,7 @@ fn parse_period(
 ) -> Result<Range<Ts>, Refusal> {
     let now = admin.shared.now();
     let from = parse_moment(from, zone, now)?;
-    if from.0 < now.0 - DAY_US {
+    if from < now - DAY {
         return Err(invalid(format!(
             "{} is in the past",
             format_time(from, zone)
@@ -103,7 +103,7 @@ fn parse_period(
         until => parse_moment(until, zone, from)?,
     };
     let from = from.max(now);
-    if until <= from || until.0 - from.0 > i64::from(DAYS_MAX + 1) * DAY_US {
+    if until <= from || until.since(from) > (DAYS_MAX + 1) * DAY {
         let [start, end] = [from, until].map(|time| format_time(time, zone));
         return Err(invalid(format!(
             "a cover from {start} cannot end on {end}: it has to end later, and within a year"
@@ -182,7 +182,7 @@ pub(crate) async fn remove(attempt: &Attempt<'_>, name: &str, number: &str) -> O
 fn coverable(attempt: &Attempt<'_>, name: &str) -> Result<Rotating, Refusal> {
     let group = attempt.admin.find_rotating(name)?;
     let now = attempt.admin.shared.now();
-    let day_ago = Ts(now.0 - DAY_US);
+    let day_ago = now - DAY;
     let changes = attempt.admin.shared.accounts.read(|accounts| {
         accounts
             .groups

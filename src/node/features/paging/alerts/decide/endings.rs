@@ -1,7 +1,9 @@
 //! Ends the messages that have no alert left: gives them their last text, and resolves their pages.
 
+use std::time::Duration;
+
 use chat_protocol::paging::report::Alert;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::days;
 
 use super::listing::Listing;
 use super::{Cause, Draft, PageChange, PostChange, identity, is_recent};
@@ -11,7 +13,7 @@ use crate::features::paging::alerts::text;
 use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// The records of an alert without a page are closed after so long without a report, so that no group grows for good.
-const FORGOTTEN_US: i64 = 30 * DAY_US;
+const FORGOTTEN: Duration = days(30);
 
 impl Draft {
     pub(super) fn end_messages(&mut self, listing: Option<&Listing<'_>>) {
@@ -89,7 +91,7 @@ impl Draft {
             let waits = message.is_paging && message.page.is_none() && message.shown().is_some();
             let is_old = message
                 .last_report()
-                .is_some_and(|time| time.0 < self.now.0 - FORGOTTEN_US);
+                .is_some_and(|time| time < self.now - FORGOTTEN);
             if is_old && !waits && !message.has_unresolved_page() {
                 self.close_remaining(index);
             }
@@ -150,7 +152,7 @@ impl Draft {
             return match cause {
                 Cause::Moved => headings::continued(&post.text),
                 Cause::Recovered | Cause::Vanished => {
-                    headings::resolved(&post.text, self.now.0 - post.sent.0)
+                    headings::resolved(&post.text, self.now.offset_us(post.sent))
                 }
             };
         };

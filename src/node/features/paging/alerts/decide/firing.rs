@@ -4,12 +4,12 @@
 //! nobody should acknowledge alerts that they never saw. A URL judges only its own records.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
-use chat_protocol::Ts;
 use chat_protocol::paging::report::{Alert, ReportKind};
 use chat_protocol::register::alerts::{LeftOut, Record, RecordStatus, RecordedUrl};
 use chat_protocol::requests::AlertKey;
-use chat_protocol::time_units::{DAY_US, HOUR_US};
+use chat_protocol::time::days;
 
 use super::listing::Listing;
 use super::merged::has_fired_again;
@@ -20,16 +20,16 @@ use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// An alert without a start that is reported after so long a pause is a new firing. Otherwise one lost recovery would
 /// keep an acknowledged alert from ever paging again.
-pub(super) const PAUSE_US: i64 = HOUR_US;
+pub(super) const PAUSE: Duration = Duration::from_hours(1);
 
 /// A trigger without a key is a copy, or its sender's retry, only for so long.
-const COPY_WITHIN_US: i64 = 60_000_000;
+const COPY_WITHIN: Duration = Duration::from_mins(1);
 
 /// A message whose alerts are all missing ends after a day, so that a group which always fires collects none.
-const STALE_US: i64 = DAY_US;
+const STALE: Duration = days(1);
 
 /// A repeat that changes no text edits its message this often, because 0.7.0 finds pauses by the edits.
-const EDIT_INTERVAL_US: i64 = PAUSE_US / 4;
+const EDIT_INTERVAL: Duration = Duration::from_mins(15);
 
 impl Draft {
     pub(super) fn take_firing(&mut self, listing: &Listing<'_>, ends: &Ends, left_out: LeftOut) {
@@ -129,7 +129,7 @@ impl Draft {
         if count == last.count || listing.at < last.at {
             return false;
         }
-        let at = listing.at.max(Ts(last.at.0 + 1000));
+        let at = listing.at.max(last.at + Duration::from_millis(1));
         self.changes
             .rows
             .push(self.id.left_out_row(&report.url, LeftOut { count, at }));
@@ -188,8 +188,8 @@ impl Draft {
         let Some(post) = &message.post else {
             return false;
         };
-        let has_paused = alert.start.is_none() && listing.at.0 - reported.0 > PAUSE_US;
-        let is_copy = listing.at.0 - post.sent.0 <= COPY_WITHIN_US
+        let has_paused = alert.start.is_none() && listing.at.since(reported) > PAUSE;
+        let is_copy = listing.at.since(post.sent) <= COPY_WITHIN
             && (reported == listing.at || message.acknowledged_by().is_none());
         let has_stopped = alert.pages && message.page.as_ref().is_some_and(|page| page.has_stopped);
         let has_risen =
@@ -217,7 +217,7 @@ impl Draft {
                 && listing.lacks(&record.firing, until)
                 && message.reported(record, now) < listing.at
         };
-        let is_stale = |record: &Record| until.0 > record.firing.start.0 + STALE_US;
+        let is_stale = |record: &Record| until > record.firing.start + STALE;
         if message.deciding_records().next().is_some()
             && message.deciding_records().all(is_missing)
             && (self.closed.contains_key(&index) || message.deciding_records().all(is_stale))
@@ -317,7 +317,7 @@ impl Draft {
             mentions,
             &text::whole_report(listing.report, leading, &post.text),
         );
-        if text != post.text || self.now.0 - post.changed.0 >= EDIT_INTERVAL_US {
+        if text != post.text || self.now.since(post.changed) >= EDIT_INTERVAL {
             self.edit(index, text);
         }
     }

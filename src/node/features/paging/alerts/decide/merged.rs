@@ -4,20 +4,21 @@
 //! only by giving that one a later time, so two nodes that choose differently do not close both.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use chat_protocol::Ts;
-use chat_protocol::limits::CLOCK_AHEAD_MAX_US;
+use chat_protocol::limits::CLOCK_AHEAD_MAX;
 use chat_protocol::register::alerts::{Record, RecordStatus};
 use chat_protocol::requests::{AlertKey, Firing};
 
-use super::firing::PAUSE_US;
+use super::firing::PAUSE;
 use super::{Cause, Draft, PageChange, history, identity};
 use crate::features::paging::alerts::group::{Ends, Histories, Message, url_and_alert};
 use crate::features::paging::alerts::headings;
 use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// A record is closed one microsecond after its last report, and its heir gets this much more than that report.
-const HANDED_ON_US: i64 = 2;
+const HANDED_ON: Duration = Duration::from_micros(2);
 
 /// The records of each alert and URL, with the indexes of their messages.
 type Siblings = BTreeMap<(AlertKey, AlertKey), Vec<(usize, Record)>>;
@@ -65,8 +66,8 @@ impl Draft {
                     .into_iter()
                     .flatten();
                 let twins = all.filter(|(other, twin)| {
-                    let has_paused = twin.firing.is_undated()
-                        && twin.reported < Some(Ts(post.sent.0 - PAUSE_US));
+                    let has_paused =
+                        twin.firing.is_undated() && twin.reported < Some(post.sent - PAUSE);
                     *other != index
                         && pages(twin)
                         && (twin.is_critical || !record.is_critical)
@@ -153,7 +154,7 @@ impl Draft {
                 .and_then(|(_, record)| record.reported)
                 .unwrap_or_default();
             let (other, heir) = &mut siblings[place];
-            heir.reported = heir.reported.max(Some(Ts(reported.0 + HANDED_ON_US)));
+            heir.reported = heir.reported.max(Some(reported + HANDED_ON));
             self.replace_record(*other, heir);
             let labels = &record.firing.labels;
             self.close(index, |_, own| {
@@ -192,7 +193,7 @@ impl Draft {
                 .reported
                 .filter(|_| stranded.contains(&record.firing.labels))?;
             revived.push(Record {
-                reported: Some(Ts(reported.0 + HANDED_ON_US)),
+                reported: Some(reported + HANDED_ON),
                 status: RecordStatus::Open,
                 ..record.clone()
             });
@@ -221,7 +222,7 @@ pub(super) fn has_fired_again(
         return false;
     };
     // An end just before the message may have a later time, if another clock has dated it.
-    pages(record) && ended.0 > post.sent.0 + CLOCK_AHEAD_MAX_US && ended <= now
+    pages(record) && ended > post.sent + CLOCK_AHEAD_MAX && ended <= now
 }
 
 /// Returns whether the alert was reported after its message had stopped standing for it, or a node has resolved its page

@@ -18,6 +18,7 @@ mod merged;
 mod tests;
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use chat_protocol::paging::report::Report;
 use chat_protocol::register::alerts::{
@@ -25,7 +26,7 @@ use chat_protocol::register::alerts::{
 };
 use chat_protocol::requests::{AlertKey, Firing};
 use chat_protocol::soft::SoftRow;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use chat_protocol::{Nonce, Ts, Uid};
 
 use self::listing::Listing;
@@ -33,7 +34,7 @@ use super::group::{Ends, Group, Histories, Message, Post, url_and_alert};
 use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// A report counts as this much later than a stored time that a faster clock has given.
-const AFTER_FUTURE_US: i64 = 1000;
+const AFTER_FUTURE: Duration = Duration::from_millis(1);
 
 pub(super) struct Reported<'a> {
     pub report: &'a Report,
@@ -174,8 +175,8 @@ fn report_time(group: &Group, report: &Report, now: Ts) -> Ts {
     });
     let time = report.time.unwrap_or(now);
     let latest = of_messages.chain(group.ends.times()).max();
-    let future = latest.filter(|latest| latest.0 - now.0 > (now.0 - time.0).max(0));
-    future.map_or(time, |future| time.max(Ts(future.0 + AFTER_FUTURE_US)))
+    let future = latest.filter(|latest| latest.since(now) > now.since(time));
+    future.map_or(time, |future| time.max(future + AFTER_FUTURE))
 }
 
 impl PageChange {
@@ -233,7 +234,7 @@ impl Draft {
                 message.records.push(record);
                 continue;
             };
-            let time = time.max(Ts(record.reported.unwrap_or_default().0 + 1));
+            let time = time.max(record.reported.unwrap_or_default().just_after());
             self.changes
                 .rows
                 .extend(self.id.closing_rows(&message.nonce, &record.firing, time));
@@ -346,7 +347,5 @@ fn history(histories: &Histories, url_and_alert: &(AlertKey, AlertKey)) -> Histo
 
 /// Returns whether a message that this node lacks may still be on its way. Otherwise it has expired.
 fn is_recent(message: &Message, now: Ts) -> bool {
-    message
-        .last_report()
-        .is_some_and(|time| time.0 > now.0 - DAY_US)
+    message.last_report().is_some_and(|time| time > now - DAY)
 }

@@ -61,7 +61,9 @@ impl World {
 
     /// Stores the write at its node, and sends it to the others.
     pub fn write(&mut self, from: usize, monitor: usize, write: Write) {
-        let ts = self.clock(from).max(Ts(self.nodes[from].latest_ts.0 + 1));
+        let ts = self
+            .clock(from)
+            .max(self.nodes[from].latest_ts.just_after());
         let (lane, usual_delay_ms) = match &write {
             Write::Message(_, MessageWrite::Begin { .. } | MessageWrite::Resolve) => {
                 (Lane::Facts, 10..20)

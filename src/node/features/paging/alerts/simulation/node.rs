@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use chat_protocol::paging::report::Report;
 use chat_protocol::soft::SoftRow;
+use chat_protocol::time::SteadyTime;
 use chat_protocol::{Nonce, Ts};
 
 use super::disk::{MessageWrite, StoredGroup, Write};
@@ -17,7 +18,8 @@ use crate::features::notifications::Waits;
 use crate::features::paging::alerts::agenda::Agenda;
 use crate::features::paging::alerts::decide::{Changes, PageChange, PostChange, Reported, decide};
 use crate::features::paging::alerts::group::Group;
-use crate::job_order::{Candidate, JobOrder, Order, after};
+use crate::features::paging::alerts::samples::START;
+use crate::job_order::{Candidate, JobOrder, Order};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum State {
@@ -78,7 +80,7 @@ struct Work {
     monitor: usize,
     steps: VecDeque<Step>,
     look: Look,
-    since: Ts,
+    since: SteadyTime,
     answer: Option<(Request, Answer)>,
 }
 
@@ -128,7 +130,12 @@ impl Look {
 
 impl World {
     pub fn clock(&self, node: usize) -> Ts {
-        Ts(self.now.0 + self.nodes[node].clock_error_us)
+        self.now.shifted(self.nodes[node].clock_error_us)
+    }
+
+    /// Returns the steady time, which all nodes share here.
+    fn steady(&self) -> SteadyTime {
+        SteadyTime::after_start(self.now.since(START))
     }
 
     pub fn take_request(&mut self, node: usize, request: Request) {
@@ -153,7 +160,7 @@ impl World {
             only_ends,
             bots: &[],
         };
-        let mut work = self.plan(node, monitor, Some(&reported), self.now);
+        let mut work = self.plan(node, monitor, Some(&reported), self.steady());
         let answer = if only_ends && request.report.is_firing() {
             Answer::RateLimited
         } else {
@@ -164,10 +171,11 @@ impl World {
     }
 
     pub fn note_change(&mut self, node: usize, monitor: usize) {
+        let now = self.steady();
         self.nodes[node]
             .process
             .agenda
-            .note_change(self.group_ids[monitor].clone(), self.now);
+            .note_change(self.group_ids[monitor].clone(), now);
         self.wake_job(node);
     }
 
@@ -186,8 +194,9 @@ impl World {
         if self.nodes[node].state != State::Running {
             return;
         }
+        let now = self.steady();
         let process = &mut self.nodes[node].process;
-        for (since, group) in process.agenda.take_due(process.turn_delay, self.now) {
+        for (since, group) in process.agenda.take_due(process.turn_delay, now) {
             let monitor = self.monitor_of[&group.key];
             let look = &self.nodes[node].process.looks[monitor];
             let has_room = look
@@ -266,7 +275,7 @@ impl World {
         node: usize,
         monitor: usize,
         reported: Option<&Reported<'_>>,
-        since: Ts,
+        since: SteadyTime,
     ) -> Work {
         let now = self.clock(node);
         let report = reported.map(|reported| reported.report);
@@ -291,7 +300,7 @@ impl World {
         steps.extend(pages.into_iter().map(Step::Page));
         // A decision depends on the time only while the group has times from a faster clock.
         let changed_at = self.nodes[node].process.looks[monitor].changed_at;
-        let is_current = reported.is_none() && self.now.0 > changed_at.0 + self.oracle.tolerance_us;
+        let is_current = reported.is_none() && self.now > changed_at + self.oracle.tolerance;
         let look = &mut self.nodes[node].process.looks[monitor];
         look.is_current = is_current;
         Work {
@@ -379,8 +388,8 @@ impl World {
         self.write(node, monitor, Write::Message(message, write));
     }
 
-    fn look_again(&mut self, node: usize, monitor: usize, since: Ts) {
-        let due = after(self.now, self.waits.retry);
+    fn look_again(&mut self, node: usize, monitor: usize, since: SteadyTime) {
+        let due = self.steady() + self.waits.retry;
         self.nodes[node]
             .process
             .agenda

@@ -1,6 +1,7 @@
 //! Checks the pages of a healed cluster. It reads the records only to learn which alerts a message shows.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use chat_protocol::paging::report::Report;
 use chat_protocol::register::alerts::Record;
@@ -15,7 +16,7 @@ use super::world::{NODES, World};
 
 pub struct Oracle {
     /// Times that are closer together than this have no order.
-    pub tolerance_us: i64,
+    pub tolerance: Duration,
     pub reports: usize,
     /// The first violation, with the monitor that it concerns.
     pub violation: Option<(Option<usize>, String)>,
@@ -58,19 +59,19 @@ enum PageState {
 }
 
 impl Oracle {
-    pub fn new(monitors: &[Monitor], tolerance_us: i64) -> Oracle {
+    pub fn new(monitors: &[Monitor], tolerance: Duration) -> Oracle {
         let histories = monitors.iter().map(|monitor| History {
             alerts: Vec::from_iter(monitor.checks.iter().map(|check| Timeline {
                 key: check.key.clone(),
                 has_replicas: monitor.replicas > 1,
-                tolerance_us,
+                tolerance,
                 news: Vec::new(),
             })),
             actions: Vec::new(),
             shown: BTreeMap::new(),
         });
         Oracle {
-            tolerance_us,
+            tolerance,
             reports: 0,
             violation: None,
             histories: histories.collect(),

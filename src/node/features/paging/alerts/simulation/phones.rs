@@ -3,16 +3,18 @@
 //! A node is held only to the notifications that were sent while it was linked to their sender, since its last start.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
+use chat_protocol::time::MINUTE;
 use chat_protocol::{MessageId, Nonce, Ts};
 
 use super::node::State;
 use super::people::{PEOPLE, uid};
-use super::world::{Event, MINUTE, NODES, SECOND, World};
+use super::world::{Event, NODES, SECOND, World};
 use crate::features::paging::ringing::pager::{Bundle, Page, Pager};
 
 /// The simulated nodes look for due rounds this often, and for a new page at once.
-pub const RING_INTERVAL: i64 = 100 * SECOND;
+pub const RING_INTERVAL: Duration = Duration::from_secs(100);
 
 #[derive(Default)]
 pub struct Ringing {
@@ -39,14 +41,14 @@ impl Ringing {
 
 impl Heard {
     /// Returns the rule that a notification with these pages would break.
-    fn broken_rule(&self, pages: &[Page], now: Ts, tolerance_us: i64) -> Option<&'static str> {
+    fn broken_rule(&self, pages: &[Page], now: Ts, tolerance: Duration) -> Option<&'static str> {
         let known = pages
             .iter()
             .filter(|page| self.pages.contains(&page.id))
             .count();
-        let is_within = |earlier: Ts, pause: i64| now.0 - earlier.0 < pause - tolerance_us;
+        let is_within = |earlier: Ts, pause: Duration| now + tolerance < earlier + pause;
         if known < pages.len() {
-            let collecting = (3 * SECOND * known as i64).min(30 * SECOND);
+            let collecting = (3 * SECOND * known as u32).min(30 * SECOND);
             return is_within(self.last_with_news, collecting)
                 .then_some("new pages were not collected");
         }
@@ -73,7 +75,7 @@ impl Heard {
 }
 
 fn is_slow(pages: &[Page], now: Ts) -> bool {
-    pages.iter().all(|page| now.0 - page.since.0 > 90 * MINUTE)
+    pages.iter().all(|page| now.since(page.since) > 90 * MINUTE)
 }
 
 impl World {
@@ -134,7 +136,7 @@ impl World {
         };
         let news = ringing.pager.finish(&sent, Ok(()), self.waits, now);
         if let Some(rule) =
-            ringing.heard[person].broken_rule(&sent.pages, self.now, self.oracle.tolerance_us)
+            ringing.heard[person].broken_rule(&sent.pages, self.now, self.oracle.tolerance)
         {
             self.oracle.report(
                 None,
@@ -164,7 +166,7 @@ impl World {
     }
 
     pub fn check_open_pages_ring(&mut self) {
-        let earliest = Ts(self.now.0 - 35 * MINUTE - RING_INTERVAL);
+        let earliest = self.now - 35 * MINUTE - RING_INTERVAL;
         for page in self.nodes[0]
             .process
             .ringing

@@ -1,12 +1,14 @@
 //! All that was reported about one alert, and what follows from that by the manual. It knows nothing of the nodes.
 
+use std::time::Duration;
+
 use chat_protocol::Ts;
 use chat_protocol::paging::report::{Alert, Report, ReportKind};
 use chat_protocol::requests::AlertKey;
-use chat_protocol::time_units::HOUR_US;
+use chat_protocol::time::HOUR;
 
 /// An end that comes so soon after a page may have come before it, by another clock.
-const END_IN_DOUBT_US: i64 = 10_000_000;
+const END_IN_DOUBT: Duration = Duration::from_secs(10);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Answer {
@@ -51,7 +53,7 @@ pub struct Timeline {
     pub key: AlertKey,
     pub has_replicas: bool,
     /// Times that are closer together than this have no order.
-    pub tolerance_us: i64,
+    pub tolerance: Duration,
     /// In the order of arrival.
     pub news: Vec<News>,
 }
@@ -124,14 +126,14 @@ impl Timeline {
                 && self.surely_ends(other, firing.url, start)
         });
         let pauses = self
-            .after_pauses(firing.url, self.tolerance_us)
+            .after_pauses(firing.url, HOUR + self.tolerance)
             .filter(|other| other.answer == Answer::Accepted);
         let began = ends
             .chain(pauses)
             .map(|news| news.arrived)
             .max()
             .unwrap_or_default();
-        Ts(began.0 - self.tolerance_us - END_IN_DOUBT_US)
+        began - self.tolerance - END_IN_DOUBT
     }
 
     /// Returns the times of the critical reports that follow one of a lower severity, which has paged too.
@@ -148,7 +150,7 @@ impl Timeline {
         let first = undated.next().map(|(firing, _)| firing.arrived);
         first
             .zip(undated.next_back())
-            .is_some_and(|(first, (last, _))| last.arrived.0 - first.0 > HOUR_US)
+            .is_some_and(|(first, (last, _))| last.arrived.since(first) > HOUR)
     }
 
     /// Returns how many pages the alert may get at the URL if the reports arrive in order. People have resolved its pages
@@ -167,11 +169,11 @@ impl Timeline {
                 _ => drop(firing_start.take_if(|start| news.may_end(url, *start))),
             }
         }
-        reasons + self.rises(url).count() + self.after_pauses(url, -self.tolerance_us).count()
+        reasons + self.rises(url).count() + self.after_pauses(url, HOUR - self.tolerance).count()
     }
 
     pub fn is_before(&self, one: Ts, other: Ts) -> bool {
-        one.0 + self.tolerance_us < other.0
+        one + self.tolerance < other
     }
 
     fn paging(&self, url: usize) -> impl DoubleEndedIterator<Item = (&News, Option<Ts>)> {
@@ -182,11 +184,10 @@ impl Timeline {
     }
 
     /// Returns the reports without a start that follow more than an hour and this margin without one.
-    fn after_pauses(&self, url: usize, margin_us: i64) -> impl Iterator<Item = &News> {
+    fn after_pauses(&self, url: usize, pause: Duration) -> impl Iterator<Item = &News> {
         let pairs = self.paging(url).zip(self.paging(url).skip(1));
         pairs.filter_map(move |((earlier, _), (later, start))| {
-            (start.is_none() && later.arrived.0 - earlier.arrived.0 > HOUR_US + margin_us)
-                .then_some(later)
+            (start.is_none() && later.arrived.since(earlier.arrived) > pause).then_some(later)
         })
     }
 

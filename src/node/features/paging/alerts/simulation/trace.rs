@@ -87,5 +87,5 @@ fn describe_rows(rows: &[SoftRow]) -> String {
 }
 
 fn seconds(time: Ts) -> String {
-    format!("{:.3}", (time.0 - START.0) as f64 / 1e6)
+    format!("{:.3}", time.offset_us(START) as f64 / 1e6)
 }

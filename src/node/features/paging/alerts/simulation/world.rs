@@ -3,11 +3,13 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
+use std::time::Duration;
 
 use chat_common::rng::Rng;
 use chat_protocol::paging::report::{Alert, Report};
 use chat_protocol::register::alerts::AlertGroup;
 use chat_protocol::requests::AlertKey;
+use chat_protocol::time::MINUTE;
 use chat_protocol::{MessageId, RoomKey, RoomName, Ts, Uid};
 
 use super::monitors::{Kind, Monitor};
@@ -21,15 +23,14 @@ use crate::features::notifications::Waits;
 use crate::features::paging::alerts::samples::START;
 
 pub const NODES: usize = 3;
-pub const SECOND: i64 = 1_000_000;
-pub const MINUTE: i64 = 60 * SECOND;
+pub const SECOND: Duration = Duration::from_secs(1);
 
 const PERIODS: usize = 6;
 const BUSY_MS: u64 = 15 * 60_000;
 
 /// The pause after each period has room for late reports, and for a pass of the job.
-const PAUSE: i64 = 9 * MINUTE;
-const PASS_INTERVAL: i64 = 5 * MINUTE;
+const PAUSE: Duration = Duration::from_mins(9);
+const PASS_INTERVAL: Duration = Duration::from_mins(5);
 
 /// These monitors report all the time. The others send PagerDuty's events, and only in a storm.
 const STEADY: [Kind; 8] = [
@@ -62,7 +63,7 @@ pub struct World {
     pub last_rung: BTreeMap<MessageId, Ts>,
     pub oracle: Oracle,
     pub trace: Option<Trace>,
-    events: BTreeMap<(i64, u64), Event>,
+    events: BTreeMap<(Ts, u64), Event>,
     scheduled: u64,
 }
 
@@ -120,16 +121,16 @@ impl World {
                 .iter()
                 .map(|monitor| AlertGroup::new(&app, room.clone(), &monitor.group)),
         );
-        let skew_us = if has_faults {
-            *chance.pick(&[0, SECOND / 10, 2 * SECOND])
+        let skew = if has_faults {
+            *chance.pick(&[Duration::ZERO, SECOND / 10, 2 * SECOND])
         } else {
-            0
+            Duration::ZERO
         };
         let nodes = Vec::from_iter((0..NODES).map(|number| {
             Node::new(
                 number,
                 monitors.len(),
-                chance.below(skew_us as u64 + 1) as i64,
+                chance.below(skew.as_micros() as u64 + 1) as i64,
                 START,
             )
         }));
@@ -155,7 +156,7 @@ impl World {
             last_write: START,
             last_rung: BTreeMap::new(),
             // A node adds a millisecond to a time that is ahead of its own.
-            oracle: Oracle::new(&monitors, skew_us + SECOND / 50),
+            oracle: Oracle::new(&monitors, skew + SECOND / 50),
             monitors,
             trace,
             events: BTreeMap::new(),
@@ -177,10 +178,10 @@ impl World {
             if self.has_faults {
                 self.plan_faults();
             }
-            self.run_for(BUSY_MS as i64 * 1000);
+            self.run_for(Duration::from_millis(BUSY_MS));
             self.heal();
             self.run_for(PAUSE);
-            if self.now.0 - self.last_write.0 < MINUTE {
+            if self.now.since(self.last_write) < MINUTE {
                 self.oracle
                     .report(None, "the nodes do not come to rest".to_owned());
             }
@@ -197,10 +198,10 @@ impl World {
     }
 
     pub fn schedule_in(&mut self, ms: Range<u64>, event: Event) {
-        let delay_us = self.chance.between(ms.start * 1000, ms.end * 1000);
+        let delay = self.chance.millis(ms.start, ms.end);
         self.scheduled += 1;
         self.events
-            .insert((self.now.0 + delay_us as i64, self.scheduled), event);
+            .insert((self.now + delay, self.scheduled), event);
     }
 
     /// The bridge repeats the request at another node, with the same time. Sometimes it gives up.
@@ -307,14 +308,14 @@ impl World {
         self.catch_up();
     }
 
-    fn run_for(&mut self, span_us: i64) {
-        let end = self.now.0 + span_us;
+    fn run_for(&mut self, span: Duration) {
+        let end = self.now + span;
         while let Some(next) = self.events.first_entry().filter(|next| next.key().0 <= end) {
             let ((time, _), event) = next.remove_entry();
-            self.now = Ts(time);
+            self.now = time;
             self.handle(event);
         }
-        self.now = Ts(end);
+        self.now = end;
     }
 
     fn handle(&mut self, event: Event) {
@@ -353,8 +354,8 @@ impl World {
         }
     }
 
-    fn repeat(&mut self, interval_us: i64, event: Event) {
-        let ms = interval_us as u64 / 1000;
+    fn repeat(&mut self, interval: Duration, event: Event) {
+        let ms = interval.as_millis() as u64;
         self.schedule_in(ms..ms, event);
     }
 

@@ -7,9 +7,10 @@
 use std::collections::{BTreeMap, HashSet};
 use std::ops::Range;
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_common::ticks;
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::days;
 use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
 
 use crate::features::paging::on_call::comparison::{MovedShifts, moved_shifts};
@@ -18,10 +19,10 @@ use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 
 /// A starting node looks at the changes of this last time, in case it has stopped before it told of one.
-const RECHECKED_US: i64 = DAY_US;
+const RECHECKED: Duration = days(1);
 
 /// A change from the other side of a partition is told of if it is not older than this.
-const FOLLOWED_US: i64 = 60 * DAY_US;
+const FOLLOWED: Duration = days(60);
 
 /// A message lists so many gained times of a group, and as many lost ones.
 const LISTED_MAX: usize = 6;
@@ -54,10 +55,10 @@ pub(crate) async fn run(shared: Arc<Shared>) {
         let mut changes = recent_changes(&shared);
         let old = old_at_start.get_or_insert_with(|| {
             let times = changes.iter().map(|change| change.at);
-            HashSet::<Ts>::from_iter(times.filter(|at| at.0 < now.0 - RECHECKED_US))
+            HashSet::<Ts>::from_iter(times.filter(|at| *at < now - RECHECKED))
         });
         changes.retain(|change| !old.contains(&change.at));
-        told.retain(|change| change.at.0 > now.0 - FOLLOWED_US);
+        told.retain(|change| change.at > now - FOLLOWED);
         for change in changes.iter().filter(|change| change.at <= now) {
             if told.contains(change) {
                 continue;
@@ -81,7 +82,7 @@ pub(crate) async fn run(shared: Arc<Shared>) {
 
 /// Returns them the oldest first.
 fn recent_changes(shared: &Shared) -> Vec<Change> {
-    let earliest = Ts(shared.now().0 - FOLLOWED_US);
+    let earliest = shared.now() - FOLLOWED;
     let scheduled = shared.accounts.read(|accounts| {
         let mut groups = accounts.groups.for_paging();
         groups.retain(|group| !accounts.groups.schedule(group).is_empty());
@@ -107,7 +108,7 @@ async fn tell(shared: &Shared, change: &Change) -> Result<(), Refusal> {
     let mut messages = BTreeMap::<Uid, Vec<Section>>::new();
     for (group, _) in &change.groups {
         let [before, after] = shared.accounts.read(|accounts| {
-            [Ts(at.0 - 1), at].map(|as_of| Arc::new(Roster::as_of(accounts, group, now, as_of)))
+            [at.just_before(), at].map(|as_of| Arc::new(Roster::as_of(accounts, group, now, as_of)))
         });
         let roster = Arc::clone(&after);
         // A year of working hours has many boundaries.

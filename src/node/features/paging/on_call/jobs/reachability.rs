@@ -5,7 +5,7 @@ use std::collections::HashMap;
 
 use chat_protocol::fact::targets::TargetId;
 use chat_protocol::health::{Alarm, AlarmKind};
-use chat_protocol::time_units::DAY_US;
+use chat_protocol::time::DAY;
 use chat_protocol::{RoomKey, Ts, Uid};
 
 use crate::features::notifications;
@@ -45,7 +45,7 @@ impl Reachability {
         }
         let mut problems = Vec::new();
         let duties = roster.duties(now);
-        let mut duties = Vec::from_iter(duties.take_while(|duty| duty.from.0 <= now.0 + DAY_US));
+        let mut duties = Vec::from_iter(duties.take_while(|duty| duty.from <= now + DAY));
         let is_by_members = duties[0].group == roster.group() && !roster.is_own_shift(&duties[0]);
         duties.retain(|duty| roster.is_own_shift(duty));
         if is_by_members

@@ -41,7 +41,7 @@ fn the_right_person_is_on_call_through_daylight_saving_covers_bans_and_new_lists
 fn a_week_with_a_change_of_the_clocks_has_167_or_169_hours() {
     let shifts = ["03-25", "10-27"].map(|day| weekly().alone().on_call(utc(day)));
     assert_eq!(
-        shifts.map(|it| (it.until.0 - it.from.0) / 3_600_000_000),
+        shifts.map(|it| it.until.since(it.from).as_secs() / 3600),
         [167, 169]
     );
 }

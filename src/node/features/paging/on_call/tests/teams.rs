@@ -1,9 +1,10 @@
 //! The four teams of `docs/PAGING.md`, for a year in three zones. The expected people come from a calculation that shares
 //! nothing with the roster's: it has its own table of offsets, and looks at the wall clock every half hour.
 
+use chat_protocol::time::{MINUTE, days, micros};
+
 use super::*;
 
-const MINUTE_US: i64 = 60_000_000;
 const DAY: i64 = 24 * 60;
 const WEEK: i64 = 7 * DAY;
 
@@ -56,7 +57,7 @@ impl Zone {
         move |time| {
             let last_change = changes.iter().rfind(|(at, _)| *at <= time);
             let offset = last_change.map_or(self.in_january, |(_, offset)| *offset);
-            WallClock((time.0 - first_day.0) / MINUTE_US + offset)
+            WallClock(time.offset_us(first_day) / micros(MINUTE) + offset)
         }
     }
 }
@@ -64,8 +65,10 @@ impl Zone {
 /// Compares each time at which the person changes. Returns their number.
 fn assert_year(roster: &Roster, expected: impl Fn(Ts) -> &'static str) -> usize {
     let start = utc("01-06");
-    let end = Ts(start.0 + 365 * DAY * MINUTE_US);
-    let half_hours = (start.0..end.0).step_by(30 * MINUTE_US as usize).map(Ts);
+    let end = start + days(365);
+    let half_hours = (start.0..end.0)
+        .step_by(micros(30 * MINUTE) as usize)
+        .map(Ts);
     let mut wanted = Vec::from_iter(half_hours.map(|time| (time, expected(time).to_owned())));
     let duties = roster.duties(start).take_while(|duty| duty.from < end);
     let mut found = Vec::from_iter(duties.map(|duty| (duty.from.max(start), names(&duty.people))));
@@ -103,7 +106,7 @@ fn a_primary_a_secondary_and_a_lead() {
             let primary = clock(duty.from).shift("ann bo cy");
             let secondary = clock(duty.from).shift("di eve");
             let paged = [9, 10, 20, 59].map(|minutes| {
-                let now = Ts(duty.from.0 + minutes * MINUTE_US);
+                let now = duty.from + minutes * MINUTE;
                 let paged = roster.paged(duty.from, duty.from, now, all_but(""));
                 names(paged.iter().map(|(person, _)| person))
             });

@@ -4,8 +4,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
+use std::time::Duration;
 
 use chat_protocol::fact::on_call::ScheduleEdit;
+use chat_protocol::time::micros;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
@@ -20,7 +22,7 @@ const NODES: usize = 3;
 const PEOPLE: [&str; 7] = ["ann", "bo", "cy", "di", "eve", "fay", "lea"];
 
 /// Times are in steps, each as long as a node's turn.
-const STEP_US: i64 = 10_000_000;
+const STEP: Duration = Duration::from_secs(10);
 const MINUTE: i64 = 6;
 const ROUND: i64 = 5 * MINUTE;
 const HOUR: i64 = 60 * MINUTE;
@@ -134,7 +136,7 @@ impl Simulation {
     }
 
     fn at(&self, step: i64) -> Ts {
-        Ts(self.start.0 + step * STEP_US)
+        self.start.shifted(step * micros(STEP))
     }
 
     fn run(&mut self, day: &Day) -> Vec<Push> {

@@ -9,7 +9,7 @@ use crate::job_order::Candidate;
 const START: Ts = Ts(1_799_000_000_000_000);
 
 fn at(seconds: i64) -> Ts {
-    Ts(START.0 + seconds * 1_000_000)
+    START.shifted(seconds * 1_000_000)
 }
 
 fn page_id() -> MessageId {
