@@ -93,6 +93,17 @@ describe("completion", () => {
     return trigger ? findCompletions(state, lobby, trigger, emoji).map((option) => option.name) : [];
   };
 
+  test.each([
+    ["/a", "add"],
+    ["/f", "favourite"],
+    ["/he", "help"],
+    ["/sa", "saved"],
+    ["/t", "topic"],
+    ["/th", "threads"],
+  ])("%s first offers /%s", (text, first) => {
+    expect(names(text)[0]).toBe(first);
+  });
+
   test("people in the room come before people in other rooms, and the user themselves is missing", () => {
     expect(names("@")).toEqual(["albert", "bob", "alba", "here", "room"]);
     expect(names("@alb")).toEqual(["alba", "albert"]);

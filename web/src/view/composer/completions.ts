@@ -84,10 +84,14 @@ export function isCompletedByEnter({ kind, query }: Trigger, options: Completion
   return names[0]?.startsWith(wanted) ?? false;
 }
 
+/** These come before the other commands that begin alike, so that `/a` and Enter lead to `/add`, and not to `/also`. */
+const COMMANDS_OFFERED_FIRST = ["add", "favourite", "help", "offline", "pin", "saved", "topic", "threads"];
+
 /** Returns nothing for the complete name of a command, so that Enter runs it. */
 function completeCommands(query: string, help: HelpTable): CompletionOption[] {
   if (COMMANDS.some(({ names }) => names.includes(query) && query.length > 1)) return [];
-  const listed = COMMANDS.map(({ names: [name] }) => name).filter((name) => name.startsWith(query));
+  const ordered = new Set([...COMMANDS_OFFERED_FIRST, ...COMMANDS.map(({ names: [name] }) => name)]);
+  const listed = [...ordered].filter((name) => name.startsWith(query));
   return listed.map((name) => {
     const [, hint = "", description = ""] = help.find(([other]) => other === name) ?? [];
     return { text: `/${name}`, name, hint, description, uid: null, symbol: "/" };
