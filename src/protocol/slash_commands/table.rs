@@ -144,8 +144,9 @@ slash_commands! {
             => terminal {}
                web { help: "add people to this room; they can read its history" }
                telnet { has_line_in_help: false };
+        // Telnet asks for no confirmation, so it would take the reason of an IRC user's `/kick NAME REASON` for more names.
         Expel ["expel", "kick"] "NAME…", ANY_WORDS, "remove somebody, or yourself, from this private room"
-            => terminal {} web {} telnet { has_line_in_help: false };
+            => terminal {} web {} telnet { names: &["expel"], has_line_in_help: false };
         Moderator ["moderator", "manager"] "NAME…", ANY_WORDS, "make a member a moderator of this private room"
             => terminal {} web {};
         Room ["room"] "rename NEW|archive|unarchive|archived", ANY_WORDS, "rename or archive this room (channel), bring it back, or list the archived rooms"

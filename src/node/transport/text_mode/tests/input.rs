@@ -172,6 +172,13 @@ fn the_help_names_every_command() {
 }
 
 #[test]
+fn a_kick_with_a_reason_expels_nobody() {
+    let mut person = TestTerminal::in_lobby();
+    person.type_line("/kick bob stop teasing ann");
+    assert_eq!(person.requests(), []);
+}
+
+#[test]
 fn an_unknown_command_is_answered_and_not_sent() {
     let mut person = TestTerminal::in_lobby();
     person.type_line("/kiss bob\u{1b}[2J");
