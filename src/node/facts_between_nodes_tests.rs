@@ -15,6 +15,7 @@ use crate::Node;
 use crate::accounts::account_store::{DAMAGED_FACTS, FactLog};
 use crate::config::{Config, PeerPort};
 use crate::replicator::node_handle::NodeHandle;
+use crate::shared::{catching_up, versions};
 use crate::store::StoreError;
 
 /// The test fails if a decision about a person takes longer than this to reach another node.
@@ -110,13 +111,13 @@ async fn the_floor_is_stored_once_and_is_never_the_first_fact() {
     let folder = tempfile::tempdir().unwrap();
     let node = start(folder.path(), "n1", None).await;
     let shared = &node.shared;
-    shared.record_floor().await;
+    versions::record_floor(shared).await;
     assert!(shared.accounts.held().is_empty());
     remove(&node, "mallory").await;
-    shared.record_floor().await;
+    versions::record_floor(shared).await;
     assert!(shared.accounts.gate.is_stored(FLOOR.version));
     let held = shared.accounts.held();
-    shared.record_floor().await;
+    versions::record_floor(shared).await;
     assert_eq!(shared.accounts.held(), held);
     node.stop().await;
 }
@@ -288,7 +289,7 @@ async fn a_node_with_a_damaged_fact_serves_nobody_until_a_peer_has_sent_it_again
     let decided = accounts.decide(store, two.shared.now(), Author::Machine, "", Vec::new());
     let refusal = decided.await.unwrap_err().to_string();
     assert!(refusal.contains("chat restore"), "{refusal}");
-    two.shared.first_verdict().await;
+    catching_up::first_verdict(&two.shared).await;
     assert_eq!(two.shared.catch_up.alarm().unwrap().text, DAMAGED_FACTS);
 
     let one = start(folder, "n1", Some(&two)).await;

@@ -61,8 +61,8 @@ pub use self::features::trial::TrialControl;
 pub use self::monitoring::{busy_rooms, metrics};
 pub use self::online::{names, people, presence};
 use self::replicator::engine::Engine;
-use self::shared::catching_up::ALL_NODES;
-pub use self::shared::catching_up::EarlierChat;
+use self::shared::catching_up::{self, ALL_NODES};
+pub use self::shared::catching_up::{EarlierChat, catch_up_on_accounts};
 use self::shared::replicator_trait::Alone;
 pub use self::shared::{Shared, Tuning};
 pub use self::start::StartError;
@@ -118,7 +118,7 @@ impl Node {
                 tracing::warn!("{}", practice::NOTICE);
                 tuning.notify.is_off = true;
                 let node = start::start(config, tuning, Alone).await?;
-                node.shared.forget_node(ALL_NODES).await;
+                catching_up::forget_node(&node.shared, ALL_NODES).await;
                 return Ok(node);
             }
             let nats = (!nats.is_empty()).then(|| NatsEngine::new(nats, &config));
@@ -142,7 +142,7 @@ impl Node {
     /// Returns a [`StartError`], whose text is one line for the person who starts the node. If the engine fails,
     /// [`StartError::Engine`] contains its message, and the data folder is closed again.
     ///
-    /// [`Replicator::first_contact`]: crate::shared::replicator_trait::Replicator::first_contact
+    /// [`Replicator::first_contact`]: replicator::Replicator::first_contact
     pub async fn start_with(
         config: Config,
         tuning: Tuning,

@@ -29,9 +29,9 @@ use crate::online::people::People;
 use crate::online::presence::Presence;
 use crate::replicator::engine::{Engine, EngineError};
 use crate::replicator::node_handle::NodeHandle;
-use crate::shared::catching_up::content_of;
+use crate::shared::catching_up::{self, content_of};
 use crate::shared::supervision::start_job;
-use crate::shared::{Parts, Shared, Tuning};
+use crate::shared::{Parts, Shared, Tuning, account_changes, health_reports, timekeeping};
 use crate::store::damage::WAY_OUT;
 use crate::store::provenance::{FolderRecord, Provenance};
 use crate::store::{Clock, Commits, Store, StoreError, replacement};
@@ -130,7 +130,7 @@ pub(super) async fn start(
     team::prepare_team(&shared, tuning.team, tuning.exposure);
     shared.sign_in().prepare(tuning.password_min);
     shared.files().prepare(tuning.files).await;
-    shared.measure_disk().await;
+    health_reports::measure_disk(&shared).await;
     let waits = Waits::of(tuning.timers);
     shared
         .notifications()
@@ -138,7 +138,7 @@ pub(super) async fn start(
     shared
         .health
         .prepare(tuning.health, minute, &shared.config.data, shared.now());
-    shared.resume_clock();
+    timekeeping::resume_clock(&shared);
     apps::restore_progress(&shared);
     let tasks = TaskTracker::new();
     tasks.spawn_boxed(dispatch::answer_peers(Arc::clone(&shared)));
@@ -160,7 +160,7 @@ pub(super) async fn start(
         }
     }
     // A node whose peers answer promptly serves when it is reported as started, even if it loses them a moment later.
-    let _ = timeout(FIRST_CONTACT_MAX, shared.first_verdict()).await;
+    let _ = timeout(FIRST_CONTACT_MAX, catching_up::first_verdict(&shared)).await;
     tracing::info!(node = %shared.config.name, %listen, peer = peer.map(tracing::field::display), "the node is ready");
     Ok(Node {
         listen,
@@ -180,6 +180,9 @@ fn start_upkeep(shared: &Arc<Shared>) {
     shared
         .tasks
         .spawn_boxed(apps::keep_progress_saved(Arc::clone(shared)));
+    start_job(shared, "read markers", |shared| async move {
+        shared.store.keep_synced().await
+    });
     start_job(shared, "housekeeping", housekeeping::run);
     start_job(shared, "restore record", restore_record::run);
     features::start_jobs(shared);
@@ -187,17 +190,17 @@ fn start_upkeep(shared: &Arc<Shared>) {
 
 /// Starts the tasks that fetch the other nodes' facts, and tidy the stored ones.
 fn start_account_upkeep(shared: &Arc<Shared>, tasks: &TaskTracker) {
-    let catching_up = Arc::clone(shared);
+    let node = Arc::clone(shared);
     tasks.spawn_boxed(async move {
         tokio::select! {
-            () = catching_up.catch_up_and_keep_record() => {}
-            () = catching_up.stop.cancelled() => {}
+            () = catching_up::catch_up_and_keep_record(&node) => {}
+            () = node.stop.cancelled() => {}
         }
     });
     let node = Arc::clone(shared);
-    tasks.spawn_boxed(async move { node.take_left_facts_regularly().await });
+    tasks.spawn_boxed(async move { account_changes::take_left_facts_regularly(&node).await });
     start_job(shared, "spent hashes", |node| async move {
-        node.tidy_facts_regularly().await
+        account_changes::tidy_facts_regularly(&node).await
     });
 }
 

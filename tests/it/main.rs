@@ -7,14 +7,14 @@
 mod apps; // apps' accounts, bots, incoming and outgoing webhooks
 mod files; // uploads, downloads, previews, and copies on other nodes
 mod import; // `chat import`, and the move from Slack
-mod messages; // sending, resuming, retention, erasing
+mod messages; // sending, resuming, pins, links, retention, erasing
 mod notifications; // which messages are pushed, when, and where to
 mod paging; // urgent messages, alerts, rotations, heartbeats
 mod people; // names, presence, ranks, moderation, a team's settings
 mod rooms; // public and private rooms, direct conversations, external members
 mod search; // the requests `search` and `find`
 mod sign_in; // passwords, codes, devices, keys, single sign-on, the end of access
-mod threads; // threads, pins, links to messages
+mod threads; // replies, followed threads
 mod unread; // unread counts and mentions
 
 // These folders test the core of the node, which all features use.

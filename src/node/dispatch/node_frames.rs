@@ -6,7 +6,7 @@ use chat_common::lock::lock;
 use chat_protocol::health::NodeFrame;
 
 use crate::features::apps;
-use crate::shared::Shared;
+use crate::shared::{Shared, health_reports};
 
 /// Answers the other nodes until this one stops. Start it before the engine: they ask as soon as they have a link.
 pub async fn answer_peers(shared: Arc<Shared>) {
@@ -22,7 +22,7 @@ pub async fn answer_peers(shared: Arc<Shared>) {
         let answer = match request {
             NodeFrame::AskReport { id } => NodeFrame::Report {
                 answers: id,
-                report: Box::new(shared.own_report()),
+                report: Box::new(health_reports::own_report(&shared)),
             },
             NodeFrame::AskLoad { id } => NodeFrame::Load {
                 id,

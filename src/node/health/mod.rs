@@ -1,4 +1,4 @@
-//! A node's state for judging the chat's health. `shared::health` gathers the reports and judges, and `features::status`
+//! A node's state for judging the chat's health. `shared::health_reports` gathers the reports and judges, and `features::status`
 //! does that each second, saves, and tells the owners.
 //!
 //! Reading order: `roster` (which nodes and bridges count), `peers` (the other nodes' reports), `journal` (since when

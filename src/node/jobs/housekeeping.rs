@@ -14,7 +14,7 @@ use chat_protocol::requests::on_demand::CROWDED_ABOVE;
 use crate::features::{people, sign_in};
 use crate::hub::ChannelKey;
 use crate::online::presence::Notice;
-use crate::shared::Shared;
+use crate::shared::{Shared, timekeeping};
 
 /// The interval of the periodic work. Large rooms get a presence update at every second tick.
 const TICK: Duration = Duration::from_millis(500);
@@ -135,7 +135,7 @@ fn keep_time(shared: &Shared, own_clock: &str) {
             shared.clock.record_machine(&node, &clock);
         }
     }
-    shared.keep_time();
+    timekeeping::keep_time(shared);
 }
 
 /// Sends presence updates to clients, and renames users who have lost a name conflict. If `seen` is true, also updates

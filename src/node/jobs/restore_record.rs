@@ -11,18 +11,18 @@ use chat_protocol::retired::EpochDay;
 use tokio::time::sleep;
 
 use crate::shared::Shared;
-use crate::shared::catching_up::Need;
+use crate::shared::catching_up::{self, Need};
 use crate::store::provenance::RestoredFrom;
 
 /// Time between two checks while a machine is missing, or the node fetches events, or cannot store the fact.
 const RETRY: Duration = Duration::from_secs(1);
 
 pub(crate) async fn run(shared: Arc<Shared>) {
-    while shared.unrecorded_restore().is_some() {
+    while catching_up::unrecorded_restore(&shared).is_some() {
         shared.up_to_date(Need::ReachableFacts).await;
-        if let Some(own) = shared.unrecorded_restore()
+        if let Some(own) = catching_up::unrecorded_restore(&shared)
             && shared.unconfirmed_nodes().is_empty()
-            && shared.has_events_of_peers()
+            && catching_up::has_events_of_peers(&shared)
         {
             let change = Change::Restored(describe(&shared, own));
             match shared.decide(Author::Machine, "", vec![change]).await {

@@ -32,10 +32,9 @@ use crate::features::{notifications, rooms, sign_in, threads, unread};
 use crate::hub::ChannelKey;
 use crate::monitoring::metrics::PeerPortRefusals;
 use crate::online::presence::Heard;
-use crate::shared::catching_up::readiness::PeerSearch;
-use crate::shared::catching_up::{Announcement, PeerLink};
+use crate::shared::catching_up::{Announcement, PeerLink, PeerSearch};
 use crate::shared::replicator_trait::Typist;
-use crate::shared::{SERVER, Shared, Tuning};
+use crate::shared::{SERVER, Shared, Tuning, health_reports, timekeeping};
 use crate::store::{BeforeCommit, Ingested, Reader, StoreError};
 use crate::support::version_gate::VersionGate;
 
@@ -124,7 +123,7 @@ impl NodeHandle {
     }
 
     pub(crate) fn keep_time(&self) {
-        self.shared.keep_time();
+        timekeeping::keep_time(&self.shared);
     }
 
     /// Returns the counters for what the engine has rejected: connections and frames that did not come from a node of
@@ -160,7 +159,7 @@ impl NodeHandle {
 
     pub(crate) fn direct_frames(&self) -> DirectFrames {
         DirectFrames {
-            files: Arc::clone(&self.shared.files().peers()),
+            files: Arc::clone(self.shared.files().peers()),
             reports: Arc::clone(&self.shared.health.peers),
         }
     }
@@ -176,7 +175,7 @@ impl NodeHandle {
         let shared = &self.shared;
         let needs_report = !shared.catch_up.has_built_in_engine();
         NodeFigures {
-            report: needs_report.then(|| Box::new(shared.own_report())),
+            report: needs_report.then(|| Box::new(health_reports::own_report(shared))),
             ..own_figures(shared)
         }
     }

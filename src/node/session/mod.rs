@@ -46,7 +46,7 @@ use crate::hub::{ChannelKey, Except};
 use crate::monitoring::metrics::GaugeGuard;
 use crate::online::names::Stay;
 use crate::online::presence::{Notice, SessionId};
-use crate::shared::Shared;
+use crate::shared::{Shared, timekeeping};
 
 /// Maximum entries in a session's `known_former_users`. When a user first writes to a guest who has moved to another
 /// account, the node sends a notice and adds the guest to that list. Once the list is full, the notice is repeated for
@@ -326,7 +326,8 @@ impl NodeSession {
         let reason = match self.uid() {
             // After this reason, a client keeps its token and its offline copy, and connects again.
             Some(uid)
-                if why == SignedOut::Removed && self.shared.has_expired_by_doubtful_time(uid) =>
+                if why == SignedOut::Removed
+                    && timekeeping::has_expired_by_doubtful_time(&self.shared, uid) =>
             {
                 CloseReason::ShuttingDown
             }

@@ -13,6 +13,7 @@ use chat_protocol::fact::{Author, Change, Fact, Rank, RoomRole};
 use chat_protocol::presence::UserRecord;
 use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, ServerFrame, Ts, Uid, UserName};
 
+pub(crate) use self::stored_facts::{take_left_facts_regularly, tidy_facts_regularly};
 use super::Shared;
 use crate::accounts::account_store::DecideError;
 use crate::accounts::daily_limits;
@@ -58,9 +59,7 @@ impl Shared {
             })?;
             shared.apply_facts(std::slice::from_ref(&fact));
             shared.replicator().soft_changed();
-            shared
-                .erase_replaced_hashes(std::slice::from_ref(&fact))
-                .await;
+            stored_facts::erase_replaced_hashes(&shared, std::slice::from_ref(&fact)).await;
             rooms::land_newcomers(&shared, &newcomers).await;
             Ok(fact)
         });
@@ -99,7 +98,7 @@ impl Shared {
             let facts = [fact];
             shared.apply_facts(&facts);
             shared.replicator().soft_changed();
-            shared.erase_replaced_hashes(&facts).await;
+            stored_facts::erase_replaced_hashes(&shared, &facts).await;
             rooms::land_newcomers(&shared, &newcomers).await;
             Ok(true)
         });

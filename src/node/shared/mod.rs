@@ -1,19 +1,19 @@
 //! The state that all parts of one node share. The node creates it once, at the start, and passes it around
 //! in an [`Arc`].
 
-pub(super) mod account_changes;
+pub(crate) mod account_changes;
 mod candidates;
-pub(super) mod catching_up;
+pub(crate) mod catching_up;
 mod feature_states;
-mod health;
+pub(crate) mod health_reports;
 mod lookups;
-pub(super) mod own_messages;
-pub(super) mod replicator_trait;
+pub(crate) mod own_messages;
+pub(crate) mod replicator_trait;
 mod short_vectors;
 pub(crate) mod supervision;
-mod timekeeping;
+pub(crate) mod timekeeping;
 mod tuning;
-mod versions;
+pub(crate) mod versions;
 pub(crate) mod watchers;
 
 use std::collections::HashSet;

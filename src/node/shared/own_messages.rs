@@ -25,107 +25,103 @@ static NAMES: LazyLock<Vec<UserName>> = LazyLock::new(|| {
         .collect()
 });
 
-impl Shared {
-    /// `text` is Markdown. Messages with the same nonce are one, whichever nodes post them.
-    pub(crate) async fn post_own_message(
-        &self,
-        room: RoomKey,
-        nonce: Nonce,
-        text: &str,
-    ) -> Result<(), Refusal> {
-        self.post_own_reply(room, nonce, text, None).await
-    }
+/// `text` is Markdown. Messages with the same nonce are one, whichever nodes post them.
+pub(crate) async fn post_own_message(
+    shared: &Shared,
+    room: RoomKey,
+    nonce: Nonce,
+    text: &str,
+) -> Result<(), Refusal> {
+    post_own_reply(shared, room, nonce, text, None).await
+}
 
-    /// Replies to a message, unless a reply with this `topic` was sent before.
-    pub(crate) async fn reply_once(
-        &self,
-        room: &RoomKey,
-        to: &MessageId,
-        topic: &str,
-        text: &str,
-    ) -> Result<(), Refusal> {
-        self.post_own_reply(
-            room.clone(),
-            reply_id(to, topic).nonce(),
-            text,
-            Some(to.clone()),
-        )
-        .await
-    }
+/// Replies to a message, unless a reply with this `topic` was sent before.
+pub(crate) async fn reply_once(
+    shared: &Shared,
+    room: &RoomKey,
+    to: &MessageId,
+    topic: &str,
+    text: &str,
+) -> Result<(), Refusal> {
+    post_own_reply(
+        shared,
+        room.clone(),
+        reply_id(to, topic).nonce(),
+        text,
+        Some(to.clone()),
+    )
+    .await
+}
 
-    /// Returns the time of the reply with this `topic`, if one was sent.
-    pub(crate) async fn replied_at(
-        &self,
-        to: &MessageId,
-        topic: &str,
-    ) -> Result<Option<Ts>, Refusal> {
-        let id = reply_id(to, topic);
-        Ok(self
-            .store
-            .read(move |reader| reader.message(&id))
-            .await?
-            .map(|message| message.ts))
-    }
+/// Returns the time of the reply with this `topic`, if one was sent.
+pub(crate) async fn replied_at(
+    shared: &Shared,
+    to: &MessageId,
+    topic: &str,
+) -> Result<Option<Ts>, Refusal> {
+    let id = reply_id(to, topic);
+    Ok(shared
+        .store
+        .read(move |reader| reader.message(&id))
+        .await?
+        .map(|message| message.ts))
+}
 
-    /// Returns a link to a message, for the text of another.
-    pub(crate) fn link_to(&self, id: &MessageId) -> String {
-        message_link::link_to(self.public_url().as_ref(), id)
-    }
+/// Returns a link to a message, for the text of another.
+pub(crate) fn link_to(shared: &Shared, id: &MessageId) -> String {
+    message_link::link_to(shared.public_url().as_ref(), id)
+}
 
-    async fn post_own_reply(
-        &self,
-        room: RoomKey,
-        nonce: Nonce,
-        text: &str,
-        reply_to: Option<MessageId>,
-    ) -> Result<(), Refusal> {
-        let text = Text::parse(text)?;
-        self.store_own_event(room, nonce, Body::Message { text, reply_to })
-            .await
-    }
+async fn post_own_reply(
+    shared: &Shared,
+    room: RoomKey,
+    nonce: Nonce,
+    text: &str,
+    reply_to: Option<MessageId>,
+) -> Result<(), Refusal> {
+    let text = Text::parse(text)?;
+    store_own_event(shared, room, nonce, Body::Message { text, reply_to }).await
+}
 
-    pub(crate) async fn react_as_chat(
-        &self,
-        room: RoomKey,
-        id: MessageId,
-        emoji: &str,
-        on: bool,
-    ) -> Result<(), Refusal> {
-        let nonce = nonce_of(&format!("{id} {emoji} {}", self.now().0));
-        let emoji = emoji.to_owned();
-        self.store_own_event(room, nonce, Body::React { id, emoji, on })
-            .await
-    }
+pub(crate) async fn react_as_chat(
+    shared: &Shared,
+    room: RoomKey,
+    id: MessageId,
+    emoji: &str,
+    on: bool,
+) -> Result<(), Refusal> {
+    let nonce = nonce_of(&format!("{id} {emoji} {}", shared.now().0));
+    let emoji = emoji.to_owned();
+    store_own_event(shared, room, nonce, Body::React { id, emoji, on }).await
+}
 
-    async fn store_own_event(
-        &self,
-        room: RoomKey,
-        nonce: Nonce,
-        body: Body,
-    ) -> Result<(), Refusal> {
-        let event = NewEvent {
-            nonce,
-            room,
-            uid: ALARMS_APP.clone(),
-            name: app_name(self).await?,
-            body,
-            after: None,
-        };
-        self.store.reserve().await?.submit(event).await?;
-        Ok(())
-    }
+async fn store_own_event(
+    shared: &Shared,
+    room: RoomKey,
+    nonce: Nonce,
+    body: Body,
+) -> Result<(), Refusal> {
+    let event = NewEvent {
+        nonce,
+        room,
+        uid: ALARMS_APP.clone(),
+        name: app_name(shared).await?,
+        body,
+        after: None,
+    };
+    shared.store.reserve().await?.submit(event).await?;
+    Ok(())
+}
 
-    /// Sends the member a direct message, unless one with this `topic` was sent before.
-    pub(crate) async fn tell_member(
-        &self,
-        uid: &Uid,
-        topic: &str,
-        text: &str,
-    ) -> Result<(), Refusal> {
-        let nonce = nonce_of(&format!("{uid} {topic}"));
-        self.post_own_message(RoomKey::direct(&ALARMS_APP, uid), nonce, text)
-            .await
-    }
+/// Sends the member a direct message, unless one with this `topic` was sent before.
+pub(crate) async fn tell_member(
+    shared: &Shared,
+    uid: &Uid,
+    topic: &str,
+    text: &str,
+) -> Result<(), Refusal> {
+    let nonce = nonce_of(&format!("{uid} {topic}"));
+    post_own_message(shared, RoomKey::direct(&ALARMS_APP, uid), nonce, text).await
 }
 
 pub(crate) fn reply_id(to: &MessageId, topic: &str) -> MessageId {

@@ -7,19 +7,9 @@ use chat_protocol::health::{Member, Role};
 use chat_protocol::version::{FLOOR, Requirement, Version};
 use chat_protocol::{ErrorCode, Refusal};
 
-use super::Shared;
+use super::{Shared, health_reports};
 
 impl Shared {
-    /// Makes nodes of version 0.7.0 enforce the floor too. A chat without facts does without that, because its first
-    /// fact changes how its nodes start.
-    pub(crate) async fn record_floor(&self) {
-        if !self.accounts.held().is_empty()
-            && let Err(error) = self.require_versions(FLOOR, "").await
-        {
-            tracing::warn!(%error, "cannot record the oldest supported version yet");
-        }
-    }
-
     /// Keeps older programs out for good. Call it just before a feature that they would get wrong stores anything.
     ///
     /// # Errors
@@ -31,7 +21,7 @@ impl Shared {
     ) -> Result<(), Refusal> {
         let gate = &self.accounts.gate;
         if gate.required() < needs.version {
-            self.check_versions(needs.version, feature).await?;
+            check_versions(self, needs.version, feature).await?;
         }
         if !gate.is_stored(needs.version) {
             let change = Change::VersionRequired(needs);
@@ -39,22 +29,32 @@ impl Shared {
         }
         Ok(())
     }
+}
 
-    async fn check_versions(&self, needed: Version, feature: &str) -> Result<(), Refusal> {
-        self.fresh_health().await;
-        let members = lock(&self.health.record).roster.members(self.now());
-        let members = members.into_iter().map(|(member, _)| member);
-        let old = members.filter(|member| Version::of_server(&member.server) < needed);
-        let old = Vec::from_iter(old.map(describe));
-        if old.is_empty() {
-            return Ok(());
-        }
-        let message = format!(
-            "{feature} is possible once all nodes and bridges have {needed}; still to be upgraded: {}",
-            old.join(", ")
-        );
-        Err(Refusal::new(ErrorCode::Unavailable, message))
+/// Makes nodes of version 0.7.0 enforce the floor too. A chat without facts does without that, because its first
+/// fact changes how its nodes start.
+pub(crate) async fn record_floor(shared: &Shared) {
+    if !shared.accounts.held().is_empty()
+        && let Err(error) = shared.require_versions(FLOOR, "").await
+    {
+        tracing::warn!(%error, "cannot record the oldest supported version yet");
     }
+}
+
+async fn check_versions(shared: &Shared, needed: Version, feature: &str) -> Result<(), Refusal> {
+    health_reports::fresh_health(shared).await;
+    let members = lock(&shared.health.record).roster.members(shared.now());
+    let members = members.into_iter().map(|(member, _)| member);
+    let old = members.filter(|member| Version::of_server(&member.server) < needed);
+    let old = Vec::from_iter(old.map(describe));
+    if old.is_empty() {
+        return Ok(());
+    }
+    let message = format!(
+        "{feature} is possible once all nodes and bridges have {needed}; still to be upgraded: {}",
+        old.join(", ")
+    );
+    Err(Refusal::new(ErrorCode::Unavailable, message))
 }
 
 fn describe(member: Member) -> String {

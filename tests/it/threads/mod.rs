@@ -1,4 +1,4 @@
-//! Tests threads, pins and links to messages.
+//! Tests the replies of threads, and following them.
 
 mod followed_threads;
-mod threads_and_pins;
+mod replies;

@@ -8,7 +8,7 @@ use std::{fs, io};
 
 use chat_common::lock::lock;
 use chat_common::private_file;
-use chat_node::Node;
+use chat_node::{Node, catch_up_on_accounts};
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::files::ByteSize;
 use chat_protocol::health::{Alarm, AlarmKind};
@@ -65,7 +65,7 @@ pub(crate) async fn run(schedule: Schedule, node: &Node) {
         secret: config.secret.clone(),
     };
     // A new or restored node first fetches what it lacks.
-    node.shared().catch_up_on_accounts().await;
+    catch_up_on_accounts(node.shared()).await;
     if read_list(&job.data).is_empty() {
         let _ = job.write_list(&[]);
         sleep(minute).await;

@@ -12,6 +12,7 @@ use serde_json::{from_value, json};
 use super::small_team::{SmallTeam, uid};
 use crate::Tuning;
 use crate::accounts::facts::Urgent;
+use crate::shared::own_messages;
 
 async fn start() -> SmallTeam {
     let tuning = Tuning {
@@ -53,7 +54,7 @@ async fn fact(team: &SmallTeam, id: &Value) -> Urgent {
 
 async fn has_reply(team: &SmallTeam, id: &Value, topic: &str) -> bool {
     let id: MessageId = from_value(id.clone()).unwrap();
-    let replied_at = team.node.shared.replied_at(&id, topic).await;
+    let replied_at = own_messages::replied_at(&team.node.shared, &id, topic).await;
     replied_at.unwrap().is_some()
 }
 

@@ -21,6 +21,7 @@ use crate::features::sign_in::sign_in;
 use crate::online::names::Stay;
 use crate::replicator::{Engine, EngineError, NodeHandle};
 use crate::session::{Identity, NodeSession, SignIn, VerifiedUser};
+use crate::shared::own_messages;
 use crate::shared::replicator_trait::{Alone, Later, Replicator, Typist};
 use crate::store::{Committed, WriteReceipt};
 use crate::{Node, Tuning};
@@ -67,8 +68,7 @@ impl SmallTeam {
         let node = Node::start_with(config(folder.path()), tuning, Arc::clone(&peer));
         let node = node.await.unwrap();
         // The first notice creates the chat's own app. An alarm about the machine could do that at any later time.
-        node.shared
-            .tell_member(&uid("olga"), "", "hello")
+        own_messages::tell_member(&node.shared, &uid("olga"), "", "hello")
             .await
             .unwrap();
         let mut changes = Vec::new();

@@ -19,7 +19,7 @@ use crate::handler::{
     Actor, find_user, forbidden, hash_of, hashes_of, random_code, random_uid,
     wait_for_confirmations,
 };
-use crate::shared::Shared;
+use crate::shared::{Shared, own_messages};
 
 pub(super) async fn make_or_revoke(
     shared: &Arc<Shared>,
@@ -197,9 +197,8 @@ async fn tell_of_replacement(shared: &Shared, actor: &Actor, maker: &Uid, app: &
         "An administrator has replaced your app `{app}`, so its old token and URL no longer work."
     );
     if actor.user.as_ref().is_none_or(|(own, _)| own != maker)
-        && let Err(error) = shared
-            .tell_member(maker, &format!("replaced {}", at.0), &text)
-            .await
+        && let Err(error) =
+            own_messages::tell_member(shared, maker, &format!("replaced {}", at.0), &text).await
     {
         tracing::warn!(%error, "cannot notify a member that their app was replaced");
     }

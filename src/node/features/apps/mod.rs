@@ -31,7 +31,6 @@ use self::feeds::AppFeeds;
 pub(crate) use self::feeds::sharing::hear_app_news;
 pub(crate) use self::jobs::{keep_progress_saved, restore_progress};
 pub(crate) use self::managing::{app_of_token, find_app};
-use self::outgoing_webhooks::operator_requests;
 pub(crate) use self::outgoing_webhooks::post_outgoing_webhooks;
 use self::outgoing_webhooks::problems::Problems;
 pub(crate) use self::rate_limit::RateLimits;
@@ -77,7 +76,7 @@ routes! {
 }
 
 operator_routes! {
-    Forward => operator_requests::forward,
-    EndForward => operator_requests::end_forward,
-    Forwards => operator_requests::forwards,
+    Forward => outgoing_webhooks::requests::create,
+    EndForward => outgoing_webhooks::requests::end,
+    Forwards => outgoing_webhooks::requests::list,
 }

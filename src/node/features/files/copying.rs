@@ -49,7 +49,7 @@ const EVICTION_PAUSE: Duration = Duration::from_secs(30);
 
 impl Files {
     /// Serves the peers, and fetches the wanted files or keeps the cache small. Never returns.
-    pub(crate) async fn exchange(self: &Arc<Self>) {
+    pub(super) async fn exchange(self: &Arc<Self>) {
         let [asks, keeps] = self.peers.take_requests();
         let own = match self.settings().cache {
             Some(bytes) => self.limit_cache(bytes).boxed(),
@@ -87,7 +87,7 @@ impl Files {
     }
 
     /// Fetches a file from `source` or any peer that has it. Returns whether this node has it afterwards.
-    pub(crate) async fn fetch(
+    pub(super) async fn fetch(
         self: &Arc<Self>,
         key: &FileKey,
         source: Option<Incarnation>,

@@ -51,7 +51,7 @@ struct LastSweep {
 
 impl Files {
     /// Follows the log. Never returns.
-    pub(crate) async fn follow_log(self: &Arc<Self>) {
+    pub(super) async fn follow_log(self: &Arc<Self>) {
         let saved = self.blocking(|files| Ok(files.folder.cursor())).await;
         // A cursor that is ahead belongs to another log.
         let saved = saved.ok().filter(|saved| self.store.held().includes(saved));
@@ -122,7 +122,7 @@ impl Files {
 
     /// Tidies the folders of removed messages, and all folders at the start and when `rules` changes its answer. Never
     /// returns.
-    pub(crate) async fn sweep_regularly(self: &Arc<Self>, rules: impl Fn() -> SweepRules) {
+    pub(super) async fn sweep_regularly(self: &Arc<Self>, rules: impl Fn() -> SweepRules) {
         let mut last: Option<LastSweep> = None;
         loop {
             let rules = rules();

@@ -7,12 +7,12 @@ use futures_util::FutureExt;
 
 use super::tidying::{SweepRules, WithoutMessage};
 use crate::shared::Shared;
-use crate::shared::catching_up::Need;
+use crate::shared::catching_up::{self, Need};
 
 /// A node of a cluster counts as caught up once it has run, and has fetched no backlog, for this long.
 const CAUGHT_UP_AFTER: Duration = Duration::from_secs(600);
 
-pub(crate) async fn run(shared: Arc<Shared>) {
+pub(super) async fn run(shared: Arc<Shared>) {
     let files = shared.files();
     let rules = || SweepRules {
         without_message: without_message(&shared),
@@ -43,7 +43,7 @@ fn without_message(shared: &Shared) -> WithoutMessage {
 fn has_all_messages(shared: &Shared) -> bool {
     let nodes = shared.replicator().nodes();
     if nodes.is_empty() {
-        return shared.config.join.is_empty() && shared.is_only_node();
+        return shared.config.join.is_empty() && catching_up::is_only_node(shared);
     }
     nodes.iter().all(|node| node.up)
         && shared.started.elapsed() > CAUGHT_UP_AFTER

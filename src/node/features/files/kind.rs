@@ -42,7 +42,7 @@ impl FileKind {
         Ok(FileKind::of_text(&more[..length]).unwrap_or(kind))
     }
 
-    pub(crate) fn media_type(self) -> &'static str {
+    pub(super) fn media_type(self) -> &'static str {
         match self {
             FileKind::Image(format) => format.to_mime_type(),
             FileKind::Media(media_type) | FileKind::Text(media_type) => media_type,

@@ -2,7 +2,7 @@
 //! this module makes the disk agree with it. Who may upload or read a file is decided in `http`.
 //!
 //! Reading order: `http` (the requests), `uploads`, `copying` (to and from peers, over `peers`), `tidying` (what the log says),
-//! `reading`, `metadata` with `location`, `space`, `job`.
+//! `reading`, `metadata` with `location`, `quota`, `space`, `job`.
 //!
 //! Invariants: A file has its name only when it is whole and on the disk. No byte leaves the node before the file's hash
 //! was checked. Each change of a message's folder holds the lock `usage`, and ends with a look at the log.
@@ -12,7 +12,6 @@
 //! 256 KiB, so events wait behind little. A forwarded file is an upload from the node's own disk.
 
 mod copying;
-mod figures;
 mod following;
 mod http;
 mod import;
@@ -35,15 +34,19 @@ mod wanted;
 use std::collections::HashMap;
 use std::io;
 use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 
-use chat_protocol::files::FileKey;
+use chat_protocol::extra_figures::ExtraFigures;
+use chat_protocol::files::{ByteSize, FileKey};
+use chat_protocol::health::{Alarm, AlarmKind};
 use tokio::sync::{Semaphore, oneshot};
 
 pub(crate) use self::http::{FileClient, respond};
 pub(crate) use self::import::FileImport;
 pub use self::import::{PreparedFile, prepare_import};
 pub(crate) use self::peers::{FilePeers, PeerRegistration};
+use self::wanted::FileBacklog;
 use crate::config::Config;
 use crate::shared::Shared;
 use crate::shared::supervision::start_job;
@@ -134,6 +137,46 @@ impl Files {
 
     pub(crate) fn settings(&self) -> FileSettings {
         self.settings.get().copied().unwrap_or_default()
+    }
+
+    /// Leaves the free space, and the figures of notifications and bridges empty.
+    pub(crate) fn figures(&self) -> ExtraFigures {
+        ExtraFigures {
+            node: self.node.clone(),
+            files: self.stored_files.load(Relaxed),
+            bytes: self.stored_bytes.load(Relaxed),
+            wanted: self.wanted.count(),
+            free_bytes: 0,
+            notifications: Default::default(),
+            entrances: Vec::new(),
+        }
+    }
+
+    pub(crate) fn backlog(&self) -> FileBacklog {
+        self.wanted.backlog()
+    }
+
+    /// Returns the size of the disk.
+    pub(crate) fn disk_bytes(&self) -> Option<u64> {
+        self.folder.disk_bytes().ok()
+    }
+
+    /// Returns an alarm if the largest upload no longer fits. That also warns before messages do not.
+    pub(crate) fn alarm(&self, free: u64) -> Option<Alarm> {
+        let settings = self.settings();
+        (free <= settings.keep_free.saturating_add(settings.max)).then(|| {
+            let free = ByteSize(free);
+            let kept = ByteSize(settings.keep_free);
+            let text = format!(
+                "the disk is nearly full: {free} are free, and the node rejects files that would leave less than {kept} (--keep-free)"
+            );
+            Alarm::new(AlarmKind::DiskLow, text)
+        })
+    }
+
+    /// A file system that does not tell its free space counts as large.
+    pub(crate) fn free_bytes(&self) -> u64 {
+        self.folder.free_bytes().unwrap_or(u64::MAX)
     }
 
     async fn blocking<T: Send + 'static>(

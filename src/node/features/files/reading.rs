@@ -56,7 +56,7 @@ impl OpenFile {
         })
     }
 
-    pub(crate) fn read(self, range: Range<u64>) -> BoxStream<'static, io::Result<Bytes>> {
+    pub(super) fn read(self, range: Range<u64>) -> BoxStream<'static, io::Result<Bytes>> {
         let end = range.end;
         let offsets = stream::iter(range.step_by(READ_BYTES as usize));
         let read = move |offset| {
@@ -71,13 +71,13 @@ impl OpenFile {
 
 impl Files {
     /// Counts a download until the permit is dropped.
-    pub(crate) fn admit_download(&self) -> Result<OwnedSemaphorePermit, Refusal> {
+    pub(super) fn admit_download(&self) -> Result<OwnedSemaphorePermit, Refusal> {
         let permit = Arc::clone(&self.downloads).try_acquire_owned();
         permit.map_err(|_| Refusal::new(ErrorCode::Unavailable, "too many downloads: try again"))
     }
 
     /// Opens this node's copy, if it has an intact one.
-    pub(crate) async fn open(self: &Arc<Self>, key: &FileKey) -> io::Result<Option<OpenFile>> {
+    pub(super) async fn open(self: &Arc<Self>, key: &FileKey) -> io::Result<Option<OpenFile>> {
         let key = key.clone();
         self.blocking(move |files| {
             let Some(file) = files.open_checked(&key)? else {
@@ -93,7 +93,7 @@ impl Files {
     }
 
     /// Opens the preview of an image, and makes it at the first call. Returns `None` if there can be none.
-    pub(crate) async fn preview(
+    pub(super) async fn preview(
         self: &Arc<Self>,
         key: &FileKey,
         original: OpenFile,

@@ -3,8 +3,6 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
-use chat_protocol::files::ByteSize;
-use chat_protocol::health::{Alarm, AlarmKind};
 use chat_protocol::{ErrorCode, Refusal};
 
 use super::Files;
@@ -29,24 +27,6 @@ impl Files {
         }
         let files = Arc::clone(self);
         Ok(Reservation { files, bytes })
-    }
-
-    /// Returns an alarm if the largest upload no longer fits. That also warns before messages do not.
-    pub(crate) fn alarm(&self, free: u64) -> Option<Alarm> {
-        let settings = self.settings();
-        (free <= settings.keep_free.saturating_add(settings.max)).then(|| {
-            let free = ByteSize(free);
-            let kept = ByteSize(settings.keep_free);
-            let text = format!(
-                "the disk is nearly full: {free} are free, and the node rejects files that would leave less than {kept} (--keep-free)"
-            );
-            Alarm::new(AlarmKind::DiskLow, text)
-        })
-    }
-
-    /// A file system that does not tell its free space counts as large.
-    pub(crate) fn free_bytes(&self) -> u64 {
-        self.folder.free_bytes().unwrap_or(u64::MAX)
     }
 }
 

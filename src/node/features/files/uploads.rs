@@ -41,7 +41,7 @@ pub(crate) struct StoredFile {
 
 impl Files {
     /// Returns a file that this node has for the message.
-    pub(crate) async fn uploaded(
+    pub(super) async fn uploaded(
         self: &Arc<Self>,
         message: FileMessage,
     ) -> Result<Option<FileKey>, Refusal> {
@@ -60,7 +60,7 @@ impl Files {
     ///
     /// # Errors
     /// `forbidden`, `line_too_long`, `unavailable`, `rate_limited`.
-    pub(crate) fn admit(
+    pub(super) fn admit(
         self: &Arc<Self>,
         uploader: Uploader,
         size: u64,
@@ -95,7 +95,7 @@ impl Upload {
     /// # Errors
     /// `bad_frame` if the body breaks off, `bad_nonce` if the message was sent without this file, `forbidden` if its
     /// location cannot be removed, `unavailable`.
-    pub(crate) async fn store(
+    pub(super) async fn store(
         mut self,
         message: FileMessage,
         body: BoxStream<'static, io::Result<Bytes>>,

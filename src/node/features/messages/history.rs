@@ -5,6 +5,7 @@ use chat_protocol::server::{History, MessageUpdate, OtherSide};
 use chat_protocol::{HistoryRange, RoomKey, VersionVector, answer, request};
 
 use crate::handler::{RequestContext, RequestError};
+use crate::shared::catching_up;
 use crate::store::{HeldLogs, Page, Reader, StoreError};
 
 pub(super) async fn history(
@@ -20,7 +21,7 @@ pub(super) async fn history(
         range => range,
     };
     if let HistoryRange::Since(since) = &range {
-        context.shared.reach(since).await;
+        catching_up::reach(&context.shared, since).await;
     }
     let rooms = context.stored_rooms(&room);
     let read =

@@ -10,6 +10,7 @@ use chat_protocol::requests::Reaction;
 use chat_protocol::{ErrorCode, Refusal, Uid, answer, request};
 
 use crate::handler::{RequestContext, RequestError, readable_message};
+use crate::shared::catching_up;
 
 pub(super) async fn writers(
     context: &RequestContext,
@@ -53,9 +54,9 @@ pub(super) async fn sync_nodes(
     request::SyncNodes { id }: request::SyncNodes,
 ) -> Result<answer::Done, RequestError> {
     let shared = &context.shared;
-    shared.sync_with_all_nodes().await?;
+    catching_up::sync_with_all_nodes(shared).await?;
     let (_, question) = readable_message(context, &id).await?;
-    if let Some(node) = shared.node_forgotten_since(question.ts) {
+    if let Some(node) = catching_up::node_forgotten_since(shared, question.ts) {
         let why = format!(
             "{node} was forgotten after the question, and may have had replies that no other node has"
         );

@@ -21,7 +21,7 @@ use chat_protocol::{
 use super::threads;
 use crate::features::messages;
 use crate::handler::{RequestContext, RequestError};
-use crate::shared::Shared;
+use crate::shared::{Shared, catching_up};
 use crate::store::provenance::RestoredFrom;
 use crate::store::{Broadcasts, Reader, SavedOutline, StoreError, imported_events, message_bytes};
 
@@ -75,7 +75,10 @@ pub(super) async fn page(
             .accounts
             .read(|accounts| accounts.team.forbids_offline_copies);
     let is_alone = |restored: RestoredFrom| !restored.had_survivor;
-    if has_copy && (shared.serves_backup() || shared.unrecorded_restore().is_some_and(is_alone)) {
+    if has_copy
+        && (catching_up::serves_backup(shared)
+            || catching_up::unrecorded_restore(shared).is_some_and(is_alone))
+    {
         shared.tell_watchers([uid], ServerFrame::ServesBackup(backup_coverage(shared)));
         // The answer would replace messages that the device cannot yet recognise as lost.
         let why = "this node was restored, and does not know yet which messages are lost";
@@ -135,9 +138,8 @@ pub(super) async fn page(
 
 fn backup_coverage(shared: &Shared) -> BackupCoverage {
     let until = shared.now();
-    let backup_at = shared
-        .unrecorded_restore()
-        .map_or(until, |restore| restore.backup_at);
+    let backup_at =
+        catching_up::unrecorded_restore(shared).map_or(until, |restore| restore.backup_at);
     let from = EpochDay::of(backup_at).minus(EXPIRY_DAYS);
     BackupCoverage {
         from: from.start(),

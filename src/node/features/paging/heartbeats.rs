@@ -8,8 +8,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use chat_common::ticks;
-use chat_protocol::fact::on_call::PageCause;
-use chat_protocol::fact::on_call::{Expectation, OverdueHeartbeat};
+use chat_protocol::fact::on_call::{Expectation, OverdueHeartbeat, PageCause};
 use chat_protocol::health::units::duration;
 use chat_protocol::health::{Alarm, AlarmKind, Fitness};
 use chat_protocol::register::Register;
@@ -17,15 +16,14 @@ use chat_protocol::requests::{URGENT_SIGN, Urgency};
 use chat_protocol::{MessageId, Refusal, RoomKey, Ts, Uid};
 use jiff::tz::TimeZone;
 
+use super::on_call::silent_since;
+use super::pages::{Addressees, forgotten_alerts};
+use super::ringing::rhythm::end_of_first_hour;
 use crate::accounts::ALARMS_APP;
 use crate::accounts::facts::Urgent;
-use crate::features::paging::on_call::silent_since;
-use crate::features::paging::pages::Addressees;
-use crate::features::paging::pages::forgotten_alerts;
-use crate::features::paging::ringing::rhythm::end_of_first_hour;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
-use crate::shared::own_messages::nonce_of;
+use crate::shared::own_messages::{self, nonce_of};
 
 /// After a pause of this length, the process has stood still, and may have missed beats.
 const FROZEN: Duration = Duration::from_secs(10);
@@ -238,9 +236,7 @@ impl Heartbeats {
         } else if !down.is_empty() {
             text += &format!(" These servers are down or cut off: `{}`.", down.join(", "));
         }
-        shared
-            .post_own_message(watched.room.clone(), nonce, &text)
-            .await?;
+        own_messages::post_own_message(shared, watched.room.clone(), nonce, &text).await?;
         let cause = PageCause {
             groups: watched.expected.groups.clone(),
             continued: unanswered.is_some(),
@@ -259,17 +255,11 @@ impl Heartbeats {
                 cause,
             )
             .await?;
-        shared
-            .react_as_chat(watched.room.clone(), id, URGENT_SIGN, true)
-            .await
+        own_messages::react_as_chat(shared, watched.room.clone(), id, URGENT_SIGN, true).await
     }
 
     async fn resolve(&self, page: &Urgent, why: &str) -> Result<(), Refusal> {
-        match self
-            .shared
-            .reply_once(&page.room, &page.id, "heartbeat", why)
-            .await
-        {
+        match own_messages::reply_once(&self.shared, &page.room, &page.id, "heartbeat", why).await {
             Err(error) if error.code.is_passing() && !self.shared.store.is_damage(&error) => {
                 return Err(error);
             }
@@ -281,10 +271,14 @@ impl Heartbeats {
     async fn end(&self, page: &Urgent) -> Result<(), Refusal> {
         self.shared.paging().resolve_urgent(&page.id, true).await?;
         // The message may be deleted, and the sign serves only clients that know no states.
-        let _ = self
-            .shared
-            .react_as_chat(page.room.clone(), page.id.clone(), URGENT_SIGN, false)
-            .await;
+        let _ = own_messages::react_as_chat(
+            &self.shared,
+            page.room.clone(),
+            page.id.clone(),
+            URGENT_SIGN,
+            false,
+        )
+        .await;
         Ok(())
     }
 }

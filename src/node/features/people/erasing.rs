@@ -8,8 +8,8 @@ use chat_protocol::{ErrorCode, Refusal, Uid, answer, request};
 use crate::accounts::facts::Occasion;
 use crate::features::sign_in::removal_endings;
 use crate::handler::{Actor, find_imported, find_person, forbidden, wait_for_confirmations};
-use crate::shared::Shared;
 use crate::shared::catching_up::Need;
+use crate::shared::{Shared, own_messages};
 
 /// Counts what the person has left and, if `is_confirmed`, erases it. Answers when this node has erased its rows.
 pub(super) async fn erase(
@@ -86,8 +86,7 @@ async fn keep_pins_and_acknowledgements(shared: &Shared, people: &[Uid]) -> Resu
             .read(move |reader| reader.others_messages_with(emoji, &people))
     };
     for message in marked_with(PIN).await? {
-        shared
-            .react_as_chat(message.room.try_into()?, message.id, PIN, true)
+        own_messages::react_as_chat(shared, message.room.try_into()?, message.id, PIN, true)
             .await?;
     }
     for message in marked_with(ACKNOWLEDGED).await? {
@@ -96,9 +95,7 @@ async fn keep_pins_and_acknowledgements(shared: &Shared, people: &[Uid]) -> Resu
         };
         let responders = shared.paging().may_acknowledge(&page);
         if people.iter().any(|uid| responders.contains(uid)) {
-            shared
-                .react_as_chat(page.room, page.id, ACKNOWLEDGED, true)
-                .await?;
+            own_messages::react_as_chat(shared, page.room, page.id, ACKNOWLEDGED, true).await?;
         }
     }
     Ok(())

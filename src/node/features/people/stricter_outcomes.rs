@@ -4,7 +4,7 @@ use chat_protocol::Refusal;
 use chat_protocol::fact::{Change, Rank};
 
 use crate::accounts::facts::StricterCause;
-use crate::shared::Shared;
+use crate::shared::{Shared, own_messages};
 
 /// Maximum facts that one call stores. The job goes on with the others.
 const FACTS_MAX: usize = 50;
@@ -76,9 +76,13 @@ async fn tell_owners_of(shared: &Shared, cause: &StricterCause) -> Result<(), Re
         )
     });
     for owner in owners {
-        shared
-            .tell_member(&owner, &format!("stricter {}", shared.now().0), &text)
-            .await?;
+        own_messages::tell_member(
+            shared,
+            &owner,
+            &format!("stricter {}", shared.now().0),
+            &text,
+        )
+        .await?;
     }
     Ok(())
 }

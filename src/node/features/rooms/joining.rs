@@ -16,7 +16,7 @@ use super::own_rooms;
 use crate::handler::{PublishedChanges, Reply, RequestContext, RequestError, Started};
 use crate::hub::{ChannelKey, SubscriptionStart};
 use crate::session::{Effect, User};
-use crate::shared::Shared;
+use crate::shared::{Shared, catching_up};
 use crate::store::{HeldLogs, Reader, SincePage, SoftRow, StoreError};
 
 /// Maximum bytes of one entry in a list of users: a name of 32 four-byte characters, and the JSON around it.
@@ -161,7 +161,7 @@ pub(super) async fn enter(
         .since
         .map(|since| context.shared.retirement().expand(since));
     if let Some(since) = &wanted.since {
-        context.shared.reach(since).await;
+        catching_up::reach(&context.shared, since).await;
     }
     let (entry, people) = subscribe(&context.shared, &context.user, &name, &channel);
     let entry = match &wanted.since {

@@ -9,7 +9,7 @@ use chat_protocol::{ErrorCode, Refusal, RoomKey, Uid, answer, request};
 use crate::accounts::facts::{Accounts, CredentialKind, Occasion, Ticket, app_ending, link_ending};
 use crate::handler::pagination::{self, Page};
 use crate::handler::{Actor, RequestContext, forbidden, short_id, wait_for_confirmations};
-use crate::shared::Shared;
+use crate::shared::{Shared, own_messages};
 
 /// `end_access` follows a new password within this time.
 const AFTER_PASSWORD: Duration = Duration::from_mins(10);
@@ -221,7 +221,7 @@ pub(super) async fn tell_of_team_link(shared: &Shared, uid: &Uid, changes: &[Cha
     let text = "The team link that you created was revoked, because you signed out devices or changed your password. \
                 For a new one, type `/team invite`.";
     if let Some(id) = ended
-        && let Err(error) = shared.tell_member(uid, &id.0, text).await
+        && let Err(error) = own_messages::tell_member(shared, uid, &id.0, text).await
     {
         tracing::warn!(%uid, %error, "cannot notify a member that the team link was revoked");
     }

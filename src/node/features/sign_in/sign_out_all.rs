@@ -10,7 +10,7 @@ use chat_protocol::{Refusal, Ts, Uid};
 use crate::accounts::admin::since_secret_changed;
 use crate::accounts::facts::{Accounts, Occasion};
 use crate::handler::{forbidden, wait_for_confirmations};
-use crate::shared::Shared;
+use crate::shared::{Shared, health_reports};
 
 /// Maximum members in one fact, which has to fit into a frame between nodes.
 const PER_FACT_MAX: usize = 500;
@@ -51,8 +51,8 @@ async fn check_secret_has_ended(shared: &Shared) -> Result<(), Refusal> {
                        because whoever knows it can sign in as anybody";
         return Err(forbidden(message.to_owned()));
     }
-    let reports = shared.fresh_reports().await.into_iter();
-    let mut reports = reports.chain([shared.own_report()]);
+    let reports = health_reports::fresh_reports(shared).await.into_iter();
+    let mut reports = reports.chain([health_reports::own_report(shared)]);
     match reports.find(|report| report.has_former_secret) {
         Some(report) => Err(forbidden(format!(
             "the node {} still accepts the old secret: restart all nodes without --former-secret-file first",

@@ -5,7 +5,7 @@ use chat_protocol::{ErrorCode, Refusal, Ts};
 
 use crate::accounts::facts::SignedOut;
 use crate::accounts::tokens::{TOKEN_VALID, TokenUser};
-use crate::shared::Shared;
+use crate::shared::{Shared, catching_up, timekeeping};
 
 /// A client whose token this node cannot judge may try again after this many milliseconds.
 const UNJUDGED_TOKEN_RETRY_MS: u64 = 1000;
@@ -38,8 +38,8 @@ pub(super) fn unless_revoked(
     let is_lost_in_restore = || {
         let has_lost_token =
             |restore: &Restore| (restore.backup_at..restore.restored_at).contains(&user.issued_at);
-        shared.serves_backup()
-            || shared.unrecorded_restore().is_some()
+        catching_up::serves_backup(shared)
+            || catching_up::unrecorded_restore(shared).is_some()
             || shared
                 .accounts
                 .read(|accounts| accounts.team.restores.iter().any(has_lost_token))
@@ -59,7 +59,9 @@ pub(super) fn unless_revoked(
         {
             unjudged(refusal)
         }
-        ErrorCode::Forbidden if shared.has_expired_by_doubtful_time(&user.uid) => unjudged(refusal),
+        ErrorCode::Forbidden if timekeeping::has_expired_by_doubtful_time(shared, &user.uid) => {
+            unjudged(refusal)
+        }
         _ => refusal,
     }
 }

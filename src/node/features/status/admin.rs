@@ -6,6 +6,7 @@ use chat_protocol::files::ByteSize;
 use chat_protocol::health::{Alarm, AlarmLevel, Presence};
 
 use crate::handler::admin::{Admin, Query};
+use crate::shared::health_reports;
 
 pub(crate) async fn status(admin: &Admin<'_>, query: &Query) -> Result<Table, Refusal> {
     let mut table = Table::new(&[
@@ -15,7 +16,7 @@ pub(crate) async fn status(admin: &Admin<'_>, query: &Query) -> Result<Table, Re
         ("since", "Since"),
         ("details", "Details"),
     ]);
-    let health = admin.shared.fresh_health().await;
+    let health = health_reports::fresh_health(admin.shared).await;
     let mut rows = Vec::new();
     let state = |presence: Presence| {
         if presence == Presence::Up {

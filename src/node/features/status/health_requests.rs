@@ -7,7 +7,7 @@ use chat_protocol::{ErrorCode, Refusal, answer, request};
 
 use crate::handler::{Actor, RequestContext, forbidden};
 use crate::session::Rights;
-use crate::shared::Shared;
+use crate::shared::{Shared, catching_up, health_reports};
 
 pub(super) async fn health(
     context: &RequestContext,
@@ -20,7 +20,9 @@ pub(super) async fn health(
     if context.user.rights != Rights::Everything || rank < Rank::Administrator {
         require_operator(context)?;
     }
-    Ok(Box::new(context.shared.fresh_health().await))
+    Ok(Box::new(
+        health_reports::fresh_health(&context.shared).await,
+    ))
 }
 
 pub(super) async fn load_history(
@@ -47,7 +49,7 @@ pub(super) async fn extra_figures(
     _: request::ExtraFigures,
 ) -> Result<answer::ExtraFigures, Refusal> {
     require_operator(context)?;
-    let nodes = context.shared.extra_figures_of_all().await;
+    let nodes = health_reports::extra_figures_of_all(&context.shared).await;
     Ok(answer::ExtraFigures { nodes })
 }
 
@@ -58,7 +60,11 @@ pub(super) fn alarm_counts(
     _: request::AlarmCounts,
 ) -> answer::AlarmCounts {
     let alarms = AlarmCount::of(&lock(&shared.health.latest).alarms);
-    let mut own = Vec::from_iter(shared.own_alarms().iter().map(|alarm| alarm.kind));
+    let mut own = Vec::from_iter(
+        health_reports::own_alarms(shared)
+            .iter()
+            .map(|alarm| alarm.kind),
+    );
     // No report has this alarm, so it is always about the node that has judged.
     own.extend(
         alarms
@@ -70,7 +76,7 @@ pub(super) fn alarm_counts(
         node: shared.config.name.clone(),
         alarms,
         own,
-        stopped: shared.nodes_stopped(),
+        stopped: health_reports::nodes_stopped(shared),
     }
 }
 
@@ -89,10 +95,10 @@ pub(super) async fn forget_node(
         let message = "to forget a node, run chat machine forget NAME on a node's machine";
         return Err(forbidden(message.to_owned()));
     }
-    if shared.forget_node(&node).await {
+    if catching_up::forget_node(shared, &node).await {
         return Ok(answer::Ok::default());
     }
-    let health = shared.judge_health();
+    let health = health_reports::judge_health(shared);
     let is_known = health.nodes.iter().any(|known| known.name == node)
         || health.bridges.iter().any(|bridge| bridge.name == node);
     let message = if is_known {

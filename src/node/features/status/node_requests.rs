@@ -13,7 +13,7 @@ use super::stats::{for_anyone, in_full};
 use crate::features::rooms;
 use crate::handler::{Actor, Reply, Started};
 use crate::session::{Effect, NodeSession, StatsEvery};
-use crate::shared::Shared;
+use crate::shared::{Shared, catching_up};
 use crate::store::DiskState;
 
 /// The minimum interval between periodic `stats` frames, in milliseconds. A shorter requested interval is raised to
@@ -48,7 +48,7 @@ pub(super) fn state(
     _: Option<&Actor>,
     _: request::NodeState,
 ) -> answer::NodeState {
-    shared.node_state()
+    catching_up::node_state(shared)
 }
 
 pub(super) fn fitness(

@@ -5,6 +5,7 @@ use chat_protocol::control::{answer, request};
 
 use super::stats;
 use crate::handler::OperatorSession;
+use crate::shared::timekeeping;
 
 pub(super) async fn checkup(
     session: &mut OperatorSession,
@@ -17,6 +18,6 @@ pub(super) async fn confirm_time(
     session: &mut OperatorSession,
     request::ConfirmTime { time }: request::ConfirmTime,
 ) -> Result<answer::Done, Refusal> {
-    session.shared.confirm_time(time)?;
+    timekeeping::confirm_time(&session.shared, time)?;
     Ok(answer::Done {})
 }

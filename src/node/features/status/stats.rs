@@ -12,7 +12,7 @@ use sysinfo::{Pid, ProcessRefreshKind, ProcessesToUpdate, System};
 
 use crate::features::{notifications, team};
 use crate::health::AlarmRoom;
-use crate::shared::{SERVER, Shared};
+use crate::shared::{SERVER, Shared, catching_up, health_reports};
 
 /// Maximum rooms in the list of the busiest ones.
 const TOP_ROOMS: usize = 20;
@@ -27,7 +27,7 @@ pub fn for_anyone(shared: &Shared) -> Stats {
         down_s: None,
     }];
     nodes.extend(shared.replicator().nodes());
-    for missed in shared.nodes_down() {
+    for missed in health_reports::nodes_down(shared) {
         if nodes.iter().all(|node| node.name != missed.name) {
             nodes.push(missed);
         }
@@ -53,8 +53,8 @@ pub async fn in_full(shared: &Shared, node: Option<&str>) -> Stats {
 pub(super) async fn checkup(shared: &Shared) -> Checkup {
     let (stats, health, extra_figures) = tokio::join!(
         in_full(shared, Some("*")),
-        shared.fresh_health(),
-        shared.extra_figures_of_all()
+        health_reports::fresh_health(shared),
+        health_reports::extra_figures_of_all(shared)
     );
     let files = shared.files().settings();
     let is_open = team::announced_access(shared).is_open();
@@ -63,7 +63,7 @@ pub(super) async fn checkup(shared: &Shared) -> Checkup {
         health,
         extra_figures,
         peer: shared.replicator().address().map(|peer| peer.to_string()),
-        join: shared.dialed_join(),
+        join: catching_up::dialed_join(shared),
         public_url: shared.public_url().map(|url| url.to_string()),
         is_open,
         is_exposed: team::is_exposed(shared),
@@ -151,7 +151,11 @@ pub fn own_figures(shared: &Shared) -> NodeFigures {
     let (messages_per_s, deliveries_per_s) = metrics.rates();
     let (memory_bytes, cpu_ms) = process_usage();
     let count = |value: i64| u32::try_from(value).unwrap_or(0);
-    let alarms = Vec::from_iter(shared.own_alarms().into_iter().map(|alarm| alarm.text));
+    let alarms = Vec::from_iter(
+        health_reports::own_alarms(shared)
+            .into_iter()
+            .map(|alarm| alarm.text),
+    );
     NodeFigures {
         node: shared.config.name.clone(),
         uptime_s: shared.started.elapsed().as_secs(),

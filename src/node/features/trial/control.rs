@@ -13,7 +13,7 @@ use crate::accounts::ALARMS_APP;
 use crate::features::team;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
-use crate::shared::own_messages::nonce_of;
+use crate::shared::own_messages::{self, nonce_of};
 
 /// Connects the nodes of a trial with the program that runs them.
 pub struct TrialControl {
@@ -124,8 +124,6 @@ pub(super) async fn post_in_lobby(
 ) -> Result<(RoomKey, MessageId), Refusal> {
     let lobby = RoomKey::Room(RoomName::parse(FIRST_ROOM)?);
     let nonce = nonce_of(&format!("trial {}", shared.now().0));
-    shared
-        .post_own_message(lobby.clone(), nonce.clone(), text)
-        .await?;
+    own_messages::post_own_message(shared, lobby.clone(), nonce.clone(), text).await?;
     Ok((lobby, MessageId::new(&ALARMS_APP, &nonce)))
 }

@@ -6,7 +6,7 @@ use chat_protocol::{ErrorCode, Refusal, Uid, answer, request};
 
 use super::control::{post_in_lobby, trial_control};
 use crate::handler::Actor;
-use crate::shared::Shared;
+use crate::shared::{Shared, own_messages};
 
 const RUNBOOK: &str = "**Runbook: the database is down** (a sample)\n\
     1. Check the replica: `pg_isready -h db2`\n\
@@ -43,7 +43,7 @@ pub(super) async fn run_step(
         }
         (TrialStep::Runbook, _) => {
             let (room, id) = post_in_lobby(shared, RUNBOOK).await?;
-            shared.react_as_chat(room, id, PIN, true).await?;
+            own_messages::react_as_chat(shared, room, id, PIN, true).await?;
             post_in_lobby(shared, LAST_STEP).await?;
         }
     }
@@ -60,5 +60,5 @@ async fn page(shared: &Shared, uid: &Uid) -> Result<(), Refusal> {
         .paging()
         .page_person(id.clone(), room.clone(), uid.clone())
         .await?;
-    shared.react_as_chat(room, id, URGENT_SIGN, true).await
+    own_messages::react_as_chat(shared, room, id, URGENT_SIGN, true).await
 }

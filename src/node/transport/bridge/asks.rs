@@ -19,7 +19,7 @@ use tokio::task::JoinHandle;
 
 use super::link::BridgeLink;
 use crate::features::{paging, sign_in};
-use crate::shared::Shared;
+use crate::shared::{Shared, health_reports};
 
 /// The own name of a bridge that is gone may pass to a stranger, so browsers lose it after this time.
 const NAME_KEPT: Duration = days(7);
@@ -57,7 +57,7 @@ impl BridgeLink {
         if self.bridge.set_report(*report) {
             if is_stopping {
                 // The link, and with it the report, may be gone at the next tick.
-                self.shared.judge_health();
+                health_reports::judge_health(&self.shared);
             }
             self.shared.health.changed.notify_one();
         }

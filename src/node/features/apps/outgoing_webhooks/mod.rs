@@ -6,10 +6,9 @@
 //!
 //! Reading order: `requests` (the operator's commands), `worker` (the task of one webhook), `post` (one signed request).
 
-pub(super) mod operator_requests;
 mod post;
 pub(super) mod problems;
-mod requests;
+pub(super) mod requests;
 mod worker;
 
 use std::sync::Arc;

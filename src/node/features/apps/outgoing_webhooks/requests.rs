@@ -3,11 +3,11 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use chat_common::outbound::{Destination, DestinationError, Proxy};
-use chat_protocol::control::ForwardInfo;
+use chat_protocol::control::{ForwardInfo, answer, request};
 use chat_protocol::fact::{Author, Change, Forward};
-use chat_protocol::{ErrorCode, Refusal, RoomName, UserName};
+use chat_protocol::{ErrorCode, Refusal, UserName};
 
-use crate::handler::random_uid;
+use crate::handler::{OperatorSession, random_uid};
 use crate::shared::Shared;
 
 /// Maximum number of webhooks. Each has a task on every node.
@@ -18,14 +18,17 @@ const WEBHOOKS_MAX: usize = 100;
 ///
 /// # Errors
 /// `bad_frame`, `forbidden`, `no_such_room`, `unavailable`.
-pub async fn create(
-    shared: &Shared,
-    name: UserName,
-    room: RoomName,
-    url: String,
-    word: Option<String>,
-    allow: Vec<String>,
-) -> Result<String, Refusal> {
+pub(crate) async fn create(
+    session: &mut OperatorSession,
+    request::Forward {
+        name,
+        room,
+        url,
+        word,
+        allow,
+    }: request::Forward,
+) -> Result<answer::Forwarding, Refusal> {
+    let shared = &session.shared;
     let refused = |error: DestinationError| Refusal::new(ErrorCode::BadFrame, error.to_string());
     let destination = Destination::parse(&url, &allow).map_err(refused)?;
     let proxy = Proxy::from_environment(&destination);
@@ -69,24 +72,34 @@ pub async fn create(
     }));
     let change = Change::Forward { name, to };
     shared.decide(Author::Machine, "", vec![change]).await?;
-    Ok(format!("whsec_{secret}"))
+    Ok(answer::Forwarding {
+        secret: format!("whsec_{secret}"),
+    })
 }
 
 /// Ends a webhook. Messages that it has not delivered yet are not posted.
 ///
 /// # Errors
 /// `bad_name`, `unavailable`.
-pub async fn end(shared: &Shared, name: UserName) -> Result<(), Refusal> {
+pub(crate) async fn end(
+    session: &mut OperatorSession,
+    request::EndForward { name }: request::EndForward,
+) -> Result<answer::Done, Refusal> {
+    let shared = &session.shared;
     if find(shared, &name).is_none() {
         let message = format!("there is no outgoing webhook {name}; chat app list lists them");
         return Err(Refusal::new(ErrorCode::BadName, message));
     }
     let change = Change::Forward { name, to: None };
     shared.decide(Author::Machine, "", vec![change]).await?;
-    Ok(())
+    Ok(answer::Done {})
 }
 
-pub fn list(shared: &Shared) -> Vec<ForwardInfo> {
+pub(crate) async fn list(
+    session: &mut OperatorSession,
+    _: request::Forwards,
+) -> Result<answer::Forwards, Refusal> {
+    let shared = &session.shared;
     let webhooks = shared.accounts.read(|accounts| accounts.forwards.clone());
     let info = |(name, webhook): (UserName, Forward)| ForwardInfo {
         name,
@@ -98,7 +111,8 @@ pub fn list(shared: &Shared) -> Vec<ForwardInfo> {
         word: webhook.word,
         node: webhook.node,
     };
-    webhooks.into_iter().map(info).collect()
+    let forwards = webhooks.into_iter().map(info).collect();
+    Ok(answer::Forwards { forwards })
 }
 
 fn find(shared: &Shared, name: &UserName) -> Option<Forward> {

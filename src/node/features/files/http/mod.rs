@@ -24,7 +24,7 @@ use http_body_util::combinators::UnsyncBoxBody;
 use http_body_util::{BodyExt, Full};
 use hyper::body::Incoming;
 
-use crate::shared::Shared;
+use crate::shared::{Shared, health_reports};
 
 type FileResponse = Response<UnsyncBoxBody<Bytes, io::Error>>;
 
@@ -66,7 +66,8 @@ pub(crate) async fn respond(
 
 async fn route(request: &FileRequest, body: Incoming) -> Result<FileResponse, Refusal> {
     if matches!(request.client, FileClient::Bridge) && request.head.uri.path() == FIGURES_PATH {
-        let figures = serde_json::json!(request.shared.extra_figures_of_all().await);
+        let figures =
+            serde_json::json!(health_reports::extra_figures_of_all(&request.shared).await);
         return Ok(json_response(StatusCode::OK, figures.to_string()));
     }
     request.shared.wait_until_current().await?;

@@ -8,8 +8,8 @@ use chat_protocol::register::{MarkName, Register};
 use chat_protocol::{Refusal, RoomKey};
 
 use crate::features::unread;
-use crate::shared::Shared;
 use crate::shared::catching_up::Need;
+use crate::shared::{Shared, own_messages};
 use crate::store::Reader;
 
 /// Never returns.
@@ -72,15 +72,15 @@ async fn remind(shared: &Shared, (name, room): (MarkName, RoomKey)) -> Result<()
                 let room = shared.access().room_label(&room, &uid);
                 format!(
                     "Reminder of the message of `{author}` in `{room}`: {}",
-                    shared.link_to(&id)
+                    own_messages::link_to(shared, &id)
                 )
             }
             Some(Some(id)) if room == RoomKey::direct(&uid, &uid) => {
-                format!("Reminder of your note: {}", shared.link_to(&id))
+                format!("Reminder of your note: {}", own_messages::link_to(shared, &id))
             }
             Some(Some(id)) => format!(
                 "Reminder of a message that you have saved: {}",
-                shared.link_to(&id)
+                own_messages::link_to(shared, &id)
             ),
             None => "Reminder of a message that you have saved. This server cannot read it, because its database is damaged.".to_owned(),
             Some(None) => {
@@ -92,7 +92,7 @@ async fn remind(shared: &Shared, (name, room): (MarkName, RoomKey)) -> Result<()
             key.as_str(),
             marks.reminder_version()
         );
-        shared.tell_member(&uid, &topic, &text).await?;
+        own_messages::tell_member(shared, &uid, &topic, &text).await?;
     }
     unread::show_marks(
         shared,

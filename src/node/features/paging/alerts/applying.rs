@@ -21,7 +21,7 @@ use crate::features::paging::pages::forgotten_alerts;
 use crate::features::paging::pages::unpaged::Waiting;
 use crate::handler::{new_nonce, wait_for_confirmations};
 use crate::online::presence::SessionId;
-use crate::shared::Shared;
+use crate::shared::{Shared, own_messages};
 use crate::store::{NewEvent, Reader, StoreError, WriteReceipt};
 
 /// One group of one app, at this node.
@@ -279,8 +279,7 @@ impl GroupOfApp<'_> {
                 if paging.may_acknowledge(&page).contains(&by) {
                     self.react(&by, id, ACKNOWLEDGED, true).await?;
                 } else {
-                    self.shared
-                        .react_as_chat(page.room, id, ACKNOWLEDGED, true)
+                    own_messages::react_as_chat(&self.shared, page.room, id, ACKNOWLEDGED, true)
                         .await?;
                 }
             }

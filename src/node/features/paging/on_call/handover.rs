@@ -9,10 +9,11 @@ use chat_protocol::zones::find_zone;
 use chat_protocol::{Refusal, Uid};
 use jiff::tz::TimeZone;
 
+use super::{Basis, Duty, NEVER, Roster, format_time, hours};
 use crate::features::paging::Paging;
-use crate::features::paging::on_call::{Basis, Duty, NEVER, Roster, format_time, hours};
 use crate::features::paging::pages::UrgentState;
 use crate::features::paging::pages::devices::TEST_REQUEST;
+use crate::shared::own_messages;
 
 /// The list of pages leaves this many characters of a message to the sentences around it.
 const SENTENCES_CHARS_MAX: usize = 1_000;
@@ -115,9 +116,13 @@ impl Paging<'_> {
         if self.needs_test(person, from) {
             text += &format!("\n\n{TEST_REQUEST}");
         }
-        self.shared
-            .tell_member(person, &format!("shift {key} {}", from.0), &text)
-            .await
+        own_messages::tell_member(
+            self.shared,
+            person,
+            &format!("shift {key} {}", from.0),
+            &text,
+        )
+        .await
     }
 
     fn handover_item(&self, page: &UrgentState) -> String {
@@ -129,7 +134,7 @@ impl Paging<'_> {
         format!(
             "{} {}",
             words.into_markdown(),
-            self.shared.link_to(&page.urgent.id)
+            own_messages::link_to(self.shared, &page.urgent.id)
         )
     }
 

@@ -6,6 +6,7 @@ use chat_protocol::{MessageId, RoomKey};
 
 use crate::features::paging::Paging;
 use crate::health::AlarmRoom;
+use crate::shared::own_messages;
 
 impl Paging<'_> {
     /// Returns whether all who read alarms may know the room and its people. An alarm room may have external members.
@@ -34,7 +35,7 @@ impl Paging<'_> {
     pub(super) fn with_link_to(&self, alarm: Alarm, id: &MessageId, room: &RoomKey) -> Alarm {
         // A link has the author's id, and so would tell administrators who writes in a private room.
         if self.shared.is_public(room) {
-            alarm.with_link(self.shared.link_to(id))
+            alarm.with_link(own_messages::link_to(self.shared, id))
         } else {
             alarm
         }

@@ -10,6 +10,7 @@ use chat_protocol::{Refusal, RoomKey, Ts, Uid};
 use crate::features::notifications;
 use crate::features::paging::Paging;
 use crate::features::paging::on_call::{NEVER, Reach};
+use crate::shared::own_messages;
 
 /// Before a shift, a person is asked for a test if their last confirmation is older than this.
 const CONFIRMATION_LASTS: Duration = days(30);
@@ -105,9 +106,7 @@ impl Paging<'_> {
         id: &TargetId,
         text: &str,
     ) -> Result<(), Refusal> {
-        self.shared
-            .tell_member(uid, &format!("lost device {id}"), text)
-            .await
+        own_messages::tell_member(self.shared, uid, &format!("lost device {id}"), text).await
     }
 
     /// Returns a group in whose rotation or covers the person is, or that has been paged and has them as a member.

@@ -8,7 +8,7 @@ use chat_protocol::requests::{ACKNOWLEDGED, URGENT_ROUNDS};
 use chat_protocol::time::micros;
 
 use crate::accounts::facts::Urgent;
-use crate::shared::Shared;
+use crate::shared::{Shared, own_messages};
 
 /// Four hours, in rounds, which tests shorten.
 const REMIND_AFTER_ROUNDS: u32 = 4 * URGENT_ROUNDS;
@@ -36,9 +36,8 @@ pub(crate) async fn remind(shared: &Arc<Shared>, urgent: Urgent) -> Result<(), R
     // All nodes count alike, so their reminders have the same ids.
     let number = micros(now.since(acknowledged_at.unwrap_or(now))) / micros(pause).max(1);
     let topic = |number: i64| format!("still firing {number}");
-    let previous = shared.replied_at(&urgent.id, &topic(number - 1)).await?;
-    let is_sent = shared
-        .replied_at(&urgent.id, &topic(number))
+    let previous = own_messages::replied_at(shared, &urgent.id, &topic(number - 1)).await?;
+    let is_sent = own_messages::replied_at(shared, &urgent.id, &topic(number))
         .await?
         .is_some();
     if number < 1 || is_sent || previous.is_some_and(|at| now.since(at) < pause) {
@@ -57,7 +56,5 @@ pub(crate) async fn remind(shared: &Arc<Shared>, urgent: Urgent) -> Result<(), R
         "@{} still firing, although `{name}` has acknowledged it.",
         names.join(" @")
     );
-    shared
-        .reply_once(&urgent.room, &urgent.id, &topic(number), &text)
-        .await
+    own_messages::reply_once(shared, &urgent.room, &urgent.id, &topic(number), &text).await
 }

@@ -10,7 +10,7 @@ use crate::accounts::ALARMS_APP;
 use crate::accounts::facts::Urgent;
 use crate::features::paging::pages::UrgentState;
 use crate::shared::Shared;
-use crate::shared::own_messages::{PAGE_ALARM_NONCE_PREFIX, nonce_of, reply_id};
+use crate::shared::own_messages::{self, PAGE_ALARM_NONCE_PREFIX, nonce_of, reply_id};
 
 /// The topic of the reply which says that nobody has acknowledged a message.
 const UNANSWERED: &str = "unanswered";
@@ -46,11 +46,13 @@ pub(super) async fn report_late_answer(
 ) -> Result<(), Refusal> {
     let Urgent { id, room, .. } = &urgent_state.urgent;
     if let Some(uid) = &urgent_state.acknowledged_by
-        && shared.replied_at(id, UNANSWERED).await?.is_some()
+        && own_messages::replied_at(shared, id, UNANSWERED)
+            .await?
+            .is_some()
     {
         let name = shared.named_user(uid).name;
         let text = format!("`{name}` has acknowledged it after all.");
-        shared.reply_once(room, id, "acknowledged", &text).await?;
+        own_messages::reply_once(shared, room, id, "acknowledged", &text).await?;
     }
     Ok(())
 }
@@ -85,15 +87,13 @@ async fn tell_room(shared: &Shared, urgent_state: &UrgentState) -> Result<(), Re
     match room {
         RoomKey::Room(name) if !name.is_of_conversation() => {
             let text = format!("Nobody has acknowledged this page within an hour{doubt}{rings}.");
-            shared.reply_once(room, id, UNANSWERED, &text).await
+            own_messages::reply_once(shared, room, id, UNANSWERED, &text).await
         }
         _ => {
-            let link = shared.link_to(id);
+            let link = own_messages::link_to(shared, id);
             let text =
                 format!("Nobody has acknowledged your page within an hour{doubt}{rings}: {link}");
-            shared
-                .tell_member(&id.uid(), &format!("unanswered {id}"), &text)
-                .await
+            own_messages::tell_member(shared, &id.uid(), &format!("unanswered {id}"), &text).await
         }
     }
 }
@@ -132,20 +132,19 @@ async fn tell_owners(shared: &Shared, urgent_state: &UrgentState, end: Ts) -> Re
                 "Nobody has acknowledged a page of `{}` in `{}` within an hour{rings}: {}",
                 urgent_state.author,
                 shared.access().room_label(room, &owner),
-                shared.link_to(id)
+                own_messages::link_to(shared, id)
             )
         } else if shared.access().may_see(room, &owner) {
             format!(
                 "Nobody has acknowledged a page within an hour{rings}: {}",
-                shared.link_to(id)
+                own_messages::link_to(shared, id)
             )
         } else {
             format!("Nobody has acknowledged a page in a private room within an hour{rings}.")
         };
         let hash = nonce_of(&format!("{owner} {UNANSWERED} {author} {hour}"));
         let nonce = Nonce::parse(&format!("{prefix}{hash}"))?;
-        shared
-            .post_own_message(RoomKey::direct(&ALARMS_APP, &owner), nonce, &text)
+        own_messages::post_own_message(shared, RoomKey::direct(&ALARMS_APP, &owner), nonce, &text)
             .await?;
     }
     Ok(())

@@ -13,7 +13,7 @@ use crate::accounts::facts::SecondFactor;
 use crate::features::sign_in::limits::{begin_sign_in, end_sign_in, has_used_free_tries};
 use crate::handler::{random_code, wait_for_confirmations};
 use crate::session::CodeExchange;
-use crate::shared::Shared;
+use crate::shared::{Shared, own_messages};
 
 /// How long a node waits for the facts that the others have announced, and the pause between two looks.
 const FETCH_WAIT: Duration = Duration::from_secs(1);
@@ -100,7 +100,7 @@ async fn spend(
     else {
         if has_used_free_tries(shared, &guesses) {
             let topic = format!("guesses {}", shared.now().0 / micros(DAY));
-            shared.tell_member(uid, &topic, GUESSES_NOTICE).await?;
+            own_messages::tell_member(shared, uid, &topic, GUESSES_NOTICE).await?;
         }
         return Err(refused(match key {
             Some(_) => "that code is wrong; if the next one is too, check the clock of the phone",

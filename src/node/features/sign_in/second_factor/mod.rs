@@ -18,7 +18,7 @@ use self::checking::check;
 use crate::features::people::end_access;
 use crate::handler::{Actor, RequestContext, find_user, forbidden, wait_for_confirmations};
 use crate::session::CodeExchange;
-use crate::shared::Shared;
+use crate::shared::{Shared, own_messages};
 
 const FEATURE: &str = "two-factor authentication";
 
@@ -125,7 +125,7 @@ async fn turn_on(context: &RequestContext, request: request::SecondFactor) -> Re
 /// The change is made, so its answer does not fail with the notice.
 pub(super) async fn tell(shared: &Shared, uid: &Uid, notice: &str) {
     let topic = format!("second factor {}", shared.now().0);
-    if let Err(error) = shared.tell_member(uid, &topic, notice).await {
+    if let Err(error) = own_messages::tell_member(shared, uid, &topic, notice).await {
         tracing::warn!(%uid, %error, "cannot notify a member that their second factor has changed");
     }
 }

@@ -9,7 +9,7 @@ use chat_common::ticks;
 use chat_protocol::health::{Fitness, NodeFrame, NodeReport, Presence};
 use tokio::time::timeout_at;
 
-use crate::shared::Shared;
+use crate::shared::{Shared, health_reports};
 use crate::store::DiskState;
 
 const JUDGE_EVERY: Duration = Duration::from_millis(250);
@@ -103,7 +103,7 @@ pub(super) async fn probe_disk(shared: Arc<Shared>) {
 
 pub(super) async fn measure_disk(shared: Arc<Shared>) {
     loop {
-        shared.measure_disk().await;
+        health_reports::measure_disk(&shared).await;
         ticks::pause(shared.health.minute() / 12).await;
     }
 }

@@ -17,8 +17,8 @@ use tokio::time::sleep;
 
 use super::stats;
 use crate::health::HealthWatch;
-use crate::shared::Shared;
 use crate::shared::supervision::start_job;
+use crate::shared::{Shared, health_reports};
 
 const TICK: Duration = Duration::from_secs(1);
 
@@ -37,9 +37,6 @@ pub async fn watch_health(shared: Arc<Shared>) {
     start_job(&shared, "health", watch);
     start_job(&shared, "fitness", fitness::judge);
     start_job(&shared, "disk probes", fitness::probe_disk);
-    start_job(&shared, "read markers", |shared| async move {
-        shared.store.keep_synced().await
-    });
     start_job(&shared, "disk usage", fitness::measure_disk);
     if !shared.catch_up.has_built_in_engine() {
         start_job(&shared, "health of other nodes", poll_reports);
@@ -50,7 +47,7 @@ pub async fn watch_health(shared: Arc<Shared>) {
     start_job(&shared, "crash notice", owners::tell_of_crash);
     shared.stop.run_until_cancelled(keep_saved(&shared)).await;
     // A bridge may just have said goodbye.
-    send_report(&shared, shared.own_report());
+    send_report(&shared, health_reports::own_report(&shared));
     save(&shared, &mut Some(shared.health.close_record())).await;
 }
 
@@ -85,7 +82,7 @@ async fn watch(shared: Arc<Shared>) {
                 lock(&watch.load).add(&figures, shared.now());
             }
         }
-        let health = shared.judge_health();
+        let health = health_reports::judge_health(&shared);
         // The alarms of a start are over within moments.
         if shared.started.elapsed() >= watch.minute() / 4 {
             lock(&watch.record)
@@ -94,7 +91,7 @@ async fn watch(shared: Arc<Shared>) {
         }
         *lock(&watch.latest) = Arc::new(health);
         watch.judged.notify_one();
-        let report = shared.own_report();
+        let report = health_reports::own_report(&shared);
         let essence = without_numbers(report.clone());
         if essence != sent || sent_at.elapsed() >= REPEAT_AFTER {
             sent = essence;
@@ -161,6 +158,6 @@ async fn save(shared: &Shared, unsaved: &mut Option<String>) {
 async fn poll_reports(shared: Arc<Shared>) {
     loop {
         ticks::pause(shared.health.minute() / 12).await;
-        shared.fresh_reports().await;
+        health_reports::fresh_reports(&shared).await;
     }
 }

@@ -23,7 +23,7 @@ use crate::health::{AlarmRoom, Notice};
 use crate::job_order::Order;
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
-use crate::shared::own_messages::PAGE_ALARM_NONCE_PREFIX;
+use crate::shared::own_messages::{self, PAGE_ALARM_NONCE_PREFIX};
 
 /// A message explains this many alarms, and lists this many ends. Both fit into its 4,000 characters.
 const EXPLAINED_MAX: usize = 3;
@@ -215,7 +215,7 @@ async fn store(
     for room in rooms {
         let nonce = nonce(&room)?;
         let id = MessageId::new(&ALARMS_APP, &nonce);
-        shared.post_own_message(room, nonce, &text).await?;
+        own_messages::post_own_message(shared, room, nonce, &text).await?;
         // In a damaged database, a stored message may be unreadable, and would notify nobody.
         shared
             .store

@@ -12,8 +12,8 @@ use jiff::tz::TimeZone;
 use tokio::time::sleep;
 
 use crate::accounts::facts::Accounts;
-use crate::shared::Shared;
 use crate::shared::catching_up::Need;
+use crate::shared::{Shared, own_messages};
 
 /// A second factor is asked for again after this many days.
 const FACTOR_DAYS: u32 = 3;
@@ -69,7 +69,7 @@ pub(super) async fn send(shared: Arc<Shared>) {
                 waiting.insert(uid, since);
                 continue;
             }
-            match shared.tell_member(&uid, &topic, &text).await {
+            match own_messages::tell_member(&shared, &uid, &topic, &text).await {
                 Ok(()) => drop(sent.insert(uid, topic)),
                 Err(error) => tracing::debug!(%uid, %error, "cannot send a reminder yet"),
             }

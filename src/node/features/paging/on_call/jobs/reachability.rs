@@ -11,7 +11,7 @@ use chat_protocol::{RoomKey, Ts, Uid};
 use crate::features::notifications;
 use crate::features::paging::on_call::{NEVER, Roster};
 use crate::features::paging::pages::devices::{ADD_DEVICE_ADVICE, TEST_REQUEST};
-use crate::shared::Shared;
+use crate::shared::{Shared, own_messages};
 
 #[derive(Default)]
 pub(super) struct Reachability {
@@ -112,7 +112,11 @@ impl Reachability {
     ) {
         let of_shift = format!("{topic} {}", shift_begins.0);
         let warned = self.warned.entry((topic, uid.clone())).or_default();
-        if *warned < shift_begins && shared.tell_member(&uid, &of_shift, text).await.is_ok() {
+        if *warned < shift_begins
+            && own_messages::tell_member(shared, &uid, &of_shift, text)
+                .await
+                .is_ok()
+        {
             *warned = shift_begins;
         }
     }
