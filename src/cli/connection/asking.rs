@@ -1,6 +1,6 @@
 //! The one way in which commands make a request: on a node's control socket, or in a session.
 
-use chat_protocol::requests::{Page, Paged, TypedRequest};
+use chat_protocol::requests::{Page, Paginated, TypedRequest};
 use chat_protocol::{ClientFrame, ErrorCode, Refusal, ServerFrame};
 
 use crate::cli::process::exit_error::{ExitError, failure};
@@ -18,12 +18,12 @@ pub(crate) trait Ask {
         Ok(self.exchange(request.into()).await?.into_answer())
     }
 
-    async fn ask_all_pages<R: Paged>(&mut self, request: R) -> Asked<R::Answer> {
+    async fn ask_all_pages<R: Paginated>(&mut self, request: R) -> Asked<R::Answer> {
         self.ask_pages(request, |next, _| Some(next)).await
     }
 
     /// Joins pages. `go_on` sees them before each further request, and may change that request or end the reading.
-    async fn ask_pages<R: Paged>(
+    async fn ask_pages<R: Paginated>(
         &mut self,
         mut request: R,
         go_on: impl Fn(R, &R::Answer) -> Option<R>,

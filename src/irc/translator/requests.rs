@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use chat_protocol::requests::{Lane, Page, Paged, Relay, RoomCounts, RoomUnread, TypedRequest};
+use chat_protocol::requests::{Lane, Page, Paginated, Relay, RoomCounts, RoomUnread, TypedRequest};
 use chat_protocol::server::{History, RoomInfo};
 use chat_protocol::{
     ClientFrame, ErrorCode, HistoryRange, Re, Refusal, RoomRef, ServerFrame, request,
@@ -105,7 +105,7 @@ impl Translator {
     }
 
     /// Like [`Translator::ask`], but joins all pages of the list.
-    pub(super) fn ask_all_pages<R: Paged<Answer: Send> + Send + 'static>(
+    pub(super) fn ask_all_pages<R: Paginated<Answer: Send> + Send + 'static>(
         &mut self,
         request: R,
         then: impl Then<R::Answer>,
@@ -113,7 +113,7 @@ impl Translator {
         self.ask_pages_after(None, request, then);
     }
 
-    fn ask_pages_after<R: Paged<Answer: Send> + Send + 'static>(
+    fn ask_pages_after<R: Paginated<Answer: Send> + Send + 'static>(
         &mut self,
         earlier: Option<R::Answer>,
         request: R,

@@ -1,6 +1,6 @@
 //! Urgent messages and groups, as commands of `*chat` and as notices.
 
-use chat_protocol::requests::{Paged, UrgentAlert, UrgentMessage};
+use chat_protocol::requests::{Paginated, UrgentAlert, UrgentMessage};
 use chat_protocol::{ClientFrame, Refusal, ServerFrame, Text, request};
 
 use super::Translator;

@@ -165,5 +165,5 @@ fn update_people(shared: &Arc<Shared>, seen: bool) {
         (records, notices)
     });
     shared.remember(records);
-    people::show_to_watching(shared, &shared.watchers.take_changed());
+    people::send_directory_entries(shared, &shared.watchers.take_changed());
 }

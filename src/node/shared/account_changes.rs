@@ -33,7 +33,10 @@ impl Shared {
         why: &str,
         mut changes: Vec<Change>,
     ) -> Result<Arc<Fact>, Refusal> {
-        changes.extend(team::defaults_of(self, &team::newcomers(self, &changes)));
+        changes.extend(team::newcomer_defaults(
+            self,
+            &team::newcomers(self, &changes),
+        ));
         name_secret(&mut changes, &self.config.secret);
         let stopping = || Refusal::new(ErrorCode::Unavailable, "the node is stopping");
         let shared = self.to_arc().ok_or_else(stopping)?;
@@ -81,7 +84,10 @@ impl Shared {
         why: &str,
         mut changes: Vec<Change>,
     ) -> Result<bool, Refusal> {
-        changes.extend(team::defaults_of(self, &team::newcomers(self, &changes)));
+        changes.extend(team::newcomer_defaults(
+            self,
+            &team::newcomers(self, &changes),
+        ));
         let stopping = || Refusal::new(ErrorCode::Unavailable, "the node is stopping");
         let shared = self.to_arc().ok_or_else(stopping)?;
         let why = why.to_owned();

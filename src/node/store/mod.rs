@@ -81,7 +81,7 @@ pub(crate) use reading::background::{Hurry, ReadPlaces, in_background};
 pub use reading::current_message::message_bytes;
 pub(crate) use reading::message_scan::ScannedMessage;
 pub use reading::missed_messages::SincePage;
-pub use reading::pages::Page;
+pub use reading::pagination::Page;
 pub use reading::reader::{Reader, RoomSummary, Topic};
 use reading::reader_pool::ReaderPool;
 pub(crate) use reading::room_index::RoomIndex;

@@ -4,7 +4,7 @@
 //!   row's fields.
 //! - `answer` has one row for each frame of a server, and `typed` the traits that pair a request with its answer.
 //! - `control_requests` and `control_answers` are the same two tables for the operator's control socket.
-//! - `frames` writes frames as text for people.
+//! - `answer_text` writes frames as text for people.
 //! - `entries` has the items of the lists in frames, and `lists` joins the pages of long lists.
 //! - `second_factor` and `credentials` have the frames about two-factor authentication, and about a person's credentials.
 //! - `attention` has followed threads, groups and urgent messages, and `personal` preferences and saved messages.
@@ -20,6 +20,7 @@ mod table_macro;
 
 mod alerts;
 pub mod answer;
+mod answer_text;
 mod apps;
 mod attention;
 pub mod control_answers;
@@ -28,7 +29,6 @@ mod credentials;
 mod entries;
 mod fields;
 mod forms;
-mod frames;
 mod lists;
 pub mod offline_copy;
 pub mod on_demand;
@@ -42,13 +42,13 @@ mod team;
 mod typed;
 
 pub use self::alerts::*;
+pub use self::answer_text::*;
 pub use self::apps::*;
 pub use self::attention::*;
 pub use self::credentials::*;
 pub use self::entries::*;
 pub(crate) use self::fields::Fields;
 use self::forms::Form;
-pub use self::frames::*;
 pub use self::lists::*;
 pub use self::personal::*;
 pub use self::rooms::*;

@@ -72,7 +72,7 @@ macro_rules! requests {
                 pub const SHELL_USE: ShellUse = ShellUse::$shell;
             }
 
-            $(impl super::Paged for $row {
+            $(impl super::Paginated for $row {
                 fn after(mut self, page: &Self::Answer) -> Option<Self> {
                     // A node whose pages do not advance must not keep a client asking.
                     self.$page = Some(super::Page::next(page).filter(|next| self.$page.as_ref() != Some(next))?);

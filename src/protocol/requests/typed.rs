@@ -17,7 +17,7 @@ pub trait Route<Request, Output> {
 }
 
 /// A request for one page of a list.
-pub trait Paged: TypedRequest<Answer: Page> {
+pub trait Paginated: TypedRequest<Answer: Page> {
     /// Returns the request for the page that follows this request's answer; `None` after the last one.
     fn after(self, page: &Self::Answer) -> Option<Self>;
 }

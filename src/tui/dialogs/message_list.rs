@@ -1,6 +1,6 @@
 //! The panel that lists the user's mentions and replies, saved or lost messages, or the pins or files of the shown room.
 
-use chat_protocol::requests::{Page, Paged};
+use chat_protocol::requests::{Page, Paginated};
 use chat_protocol::server::{Message, MessageUpdate};
 use chat_protocol::{MessageId, Ts, request};
 use ratatui::layout::Position;
@@ -162,7 +162,7 @@ fn failed(state: &mut State, kind: &ListKind, before: Option<Ts>, why: String) {
 }
 
 /// Asks for a page. `messages_of` returns its messages, and notes the rest of it in the list.
-fn load<R: Paged<Answer: Page<Position = Ts> + 'static>>(
+fn load<R: Paginated<Answer: Page<Position = Ts> + 'static>>(
     state: &mut State,
     (kind, before): (ListKind, Option<Ts>),
     request: R,

@@ -15,7 +15,7 @@ use super::ignored::IgnoredUsers;
 pub(crate) mod folded;
 mod live_buffer;
 mod notices;
-mod pages;
+mod pagination;
 mod posts;
 
 /// Maximum number of loaded messages and notices of a room. If there are more, the timeline drops those farthest from

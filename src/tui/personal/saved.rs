@@ -1,6 +1,6 @@
 //! Saves messages for later, with or without a reminder.
 
-use chat_protocol::requests::Paged;
+use chat_protocol::requests::Paginated;
 use chat_protocol::{MessageId, Ts, request};
 
 use crate::model::device_settings::FollowUpKind;

@@ -5,7 +5,7 @@ use std::collections::HashSet;
 use chat_client::Priority;
 use chat_markup::headline;
 use chat_protocol::requests::{ACKNOWLEDGED, URGENT_SIGN};
-use chat_protocol::requests::{Paged, Urgency, UrgentAlert, UrgentMessage};
+use chat_protocol::requests::{Paginated, Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::{MessageId, request};
 
 use crate::model::event::Effect;

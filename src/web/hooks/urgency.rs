@@ -31,17 +31,17 @@ const ALWAYS: &str = "always";
 
 /// The people and groups in the address of a webhook, and the posts for which it pages them.
 #[derive(Default)]
-pub(super) struct Paged {
+pub(super) struct Paginated {
     pub(super) names: Vec<String>,
     /// Severities in lower case, or [`ALWAYS`].
     pub(super) when: Vec<String>,
 }
 
-impl Paged {
+impl Paginated {
     /// # Errors
     /// If something in `urgent` is no name.
-    pub(super) fn of_query(query: Option<&str>) -> Result<Paged, HttpError> {
-        let mut paged = Paged::default();
+    pub(super) fn of_query(query: Option<&str>) -> Result<Paginated, HttpError> {
+        let mut paged = Paginated::default();
         let wrong = |_| {
             HttpError::new(
                 ErrorCode::BadName,

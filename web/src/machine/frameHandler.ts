@@ -29,7 +29,7 @@ import {
   onRenamedRoom,
   openInBackground,
 } from "./rooms/roomNotices";
-import { onRoomsPage } from "./rooms/roomPages";
+import { onRoomsPage } from "./rooms/roomPagination";
 import { onJoinRefused, onRoom } from "./rooms/rooms";
 import { closeChat, onCodeNeeded, onRenamed, onSession, onSessionRefused } from "./session/session";
 import { findRoom, isPrivate, type PendingRequest } from "./model/state";

@@ -8,7 +8,9 @@ use serde_json::{from_value, json};
 
 use super::grown_chat::ops;
 use super::small_team::{SmallTeam, uid};
-use crate::features::sign_in::{self, end_everybodys, move_issuer, password_change_key, sign_on};
+use crate::features::sign_in::{
+    self, move_issuer, password_change_key, sign_on, sign_out_everybody,
+};
 
 impl SmallTeam {
     /// Makes the request as the last of the ten free tries, and returns whether they are used up.
@@ -117,7 +119,7 @@ async fn a_change_of_somebodys_access_names_the_node_that_has_not_confirmed_it()
 #[tokio::test]
 async fn before_signing_everybody_out_the_operator_learns_who_administers_the_chat() {
     let team = SmallTeam::start().await;
-    let ended = end_everybodys(&team.node.shared, true).await.unwrap();
+    let ended = sign_out_everybody(&team.node.shared, true).await.unwrap();
     let mut names = Vec::from_iter(ended.administrators.iter().map(UserName::as_str));
     names.sort_unstable();
     assert_eq!((names, ended.members), (vec!["adam", "olga"], 5));

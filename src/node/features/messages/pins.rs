@@ -4,7 +4,7 @@ use chat_protocol::fact::Change;
 use chat_protocol::requests::PIN;
 use chat_protocol::{Body, ErrorCode, Refusal, RoomKey, RoomName, Uid, answer, request};
 
-use crate::features::people::deleter;
+use crate::features::people::deletion_author;
 use crate::handler::{RequestContext, RequestError, new_nonce};
 use crate::store::{HeldLogs, NewEvent, Reader, StoreError};
 
@@ -92,7 +92,7 @@ async fn record_moderation(
     let mut author = None;
     let mut changes = Vec::new();
     for uid in others {
-        let Some(by) = deleter(shared, &context.user.uid, &key, uid) else {
+        let Some(by) = deletion_author(shared, &context.user.uid, &key, uid) else {
             let name = shared.named_user(uid).name;
             let message =
                 format!("{name} has pinned this message: only {name} or a moderator can unpin it");

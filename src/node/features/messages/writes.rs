@@ -13,7 +13,7 @@ use chat_protocol::{
 
 use crate::accounts::facts::{DeviceSignIn, SignedOut};
 use crate::features::apps;
-use crate::features::people::deleter;
+use crate::features::people::deletion_author;
 use crate::handler::{Reply, RequestContext, RequestError, Started, new_nonce};
 use crate::online::names::Stay;
 use crate::session::Rights;
@@ -210,7 +210,7 @@ fn write_event<R: WriteResponse>(
     if let Body::Delete { id } = &body
         && id.uid() != context.user.uid
         && !claimed.contains(&id.uid())
-        && let Some(by) = deleter(&context.shared, &context.user.uid, &room, &id.uid())
+        && let Some(by) = deletion_author(&context.shared, &context.user.uid, &room, &id.uid())
     {
         let id = id.clone();
         return context

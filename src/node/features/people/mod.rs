@@ -39,9 +39,9 @@ pub(crate) use self::external_members::{
 };
 pub(crate) use self::listing::{guests, listed_people};
 pub(crate) use self::moderation::{check_not_removed, end_access};
-pub(crate) use self::muting::deleter;
+pub(crate) use self::muting::deletion_author;
 pub(crate) use self::notices::{
-    announce_claims, announce_people, announce_persons, show_to_watching,
+    announce_claims, announce_people, announce_persons, send_directory_entries,
 };
 pub(crate) use self::stricter_outcomes::store_stricter_outcomes;
 use crate::handler::routes;

@@ -11,7 +11,7 @@ use super::external_members::requests;
 use super::stricter_outcomes::store_stricter_outcomes;
 use crate::accounts::facts::{Accounts, Occasion};
 use crate::features::paging::empty_groups;
-use crate::features::rooms::appoint_in_rooms_of;
+use crate::features::rooms::appoint_missing_managers;
 use crate::features::sign_in::{self, removal_endings};
 use crate::handler::{Actor, find_person, find_user, forbidden, wait_for_confirmations};
 use crate::shared::Shared;
@@ -53,7 +53,7 @@ pub(super) async fn set_rank(
         // chooses a password.
         let user = UserRef::Uid(uid);
         let ticket =
-            sign_in::make_with_terms(shared, actor, NewTicket::Password { user }, None).await?;
+            sign_in::create_ticket(shared, actor, NewTicket::Password { user }, None).await?;
         return Ok(Either::Second(ticket));
     }
     if current == Rank::Guest {
@@ -144,7 +144,7 @@ pub(super) async fn set_ban(
     );
     shared.decide(actor.author(), why, changes).await?;
     store_stricter_outcomes(shared).await;
-    appoint_in_rooms_of(shared, std::slice::from_ref(&uid)).await;
+    appoint_missing_managers(shared, std::slice::from_ref(&uid)).await;
     let apps_that = |stop: bool| {
         shared.accounts.read(|accounts| {
             let apps = accounts.apps_made_by(&uid).filter(|_| on);

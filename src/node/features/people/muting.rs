@@ -105,7 +105,12 @@ fn moderator(
 
 /// Checks whether the user `uid` may delete a message that the user `author` wrote in this room. If so, returns `uid`
 /// as the [`Author`] of the audit log entry.
-pub(crate) fn deleter(shared: &Shared, uid: &Uid, room: &RoomKey, author: &Uid) -> Option<Author> {
+pub(crate) fn deletion_author(
+    shared: &Shared,
+    uid: &Uid,
+    room: &RoomKey,
+    author: &Uid,
+) -> Option<Author> {
     let RoomKey::Room(room) = room else {
         return None;
     };

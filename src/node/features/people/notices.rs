@@ -46,7 +46,7 @@ pub(crate) fn announce_persons(shared: &Shared, users: &BTreeSet<Uid>) {
     if users.iter().any(|uid| shared.access().is_external(uid)) {
         return announce_persons_to(shared, users, shared.watchers.all());
     }
-    show_to_watching(shared, users);
+    send_directory_entries(shared, users);
     announce_persons_to(shared, users, shared.watchers.of_everybody());
 }
 
@@ -61,7 +61,7 @@ pub(super) fn announce_persons_to(shared: &Shared, users: &BTreeSet<Uid>, mut wa
 }
 
 /// Sends each entry to the users whose clients show that person.
-pub(crate) fn show_to_watching(shared: &Shared, users: &BTreeSet<Uid>) {
+pub(crate) fn send_directory_entries(shared: &Shared, users: &BTreeSet<Uid>) {
     let mut notices: HashMap<Uid, Vec<Person>> = HashMap::new();
     for uid in users {
         let watching = shared.watchers.watching(uid);

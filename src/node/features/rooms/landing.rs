@@ -14,12 +14,12 @@ pub(crate) fn landing_rooms(shared: &Shared) -> Vec<RoomName> {
 
 pub(crate) async fn land_newcomers(shared: &Shared, newcomers: &[Uid]) {
     for uid in newcomers {
-        land(shared, uid, &landing_rooms(shared)).await;
+        add_to_rooms(shared, uid, &landing_rooms(shared)).await;
     }
 }
 
 /// Makes the user a member of these rooms. A failure is only logged, because the user can join them later.
-pub(crate) async fn land(shared: &Shared, uid: &Uid, rooms: &[RoomName]) {
+pub(crate) async fn add_to_rooms(shared: &Shared, uid: &Uid, rooms: &[RoomName]) {
     for room in rooms
         .iter()
         .filter(|room| shared.access().visible_channel(room, uid).is_some())

@@ -51,7 +51,7 @@ pub(super) async fn appoint_manager(shared: &Shared, room: &RoomName) {
 }
 
 /// Calls [`appoint_manager`] for the private rooms of these users.
-pub(crate) async fn appoint_in_rooms_of(shared: &Shared, users: &[Uid]) {
+pub(crate) async fn appoint_missing_managers(shared: &Shared, users: &[Uid]) {
     let rooms: BTreeSet<RoomName> = shared.accounts.read(|accounts| {
         let rooms = users.iter().flat_map(|uid| accounts.rooms.rooms_of(uid));
         rooms.cloned().collect()

@@ -35,8 +35,8 @@ use std::sync::Arc;
 
 pub(crate) use self::conversations::{conversation_label, conversation_people};
 pub(crate) use self::joining::{create_room, leave_room, resume};
-pub(crate) use self::landing::{land, land_newcomers, landing_rooms};
-pub(crate) use self::managers::appoint_in_rooms_of;
+pub(crate) use self::landing::{add_to_rooms, land_newcomers, landing_rooms};
+pub(crate) use self::managers::appoint_missing_managers;
 pub(crate) use self::membership::{make_member, read_membership};
 pub(crate) use self::notices::{
     announce_members, announce_membership, announce_room_states, count_open_rooms, show_joined,

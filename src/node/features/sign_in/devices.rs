@@ -171,7 +171,7 @@ pub(super) async fn sign_out(
         if shared.now().abs_diff(last) < SIGN_OUT_PAUSE {
             tokio::time::sleep(SIGN_OUT_PAUSE).await;
         }
-        let changes = signing_out(shared, &uid, Some(this)).await?;
+        let changes = sign_out_changes(shared, &uid, Some(this)).await?;
         end_access(shared, by, changes.clone()).await?;
         tell_of_team_link(shared, &uid, &changes).await;
         return Ok(done);
@@ -196,7 +196,7 @@ pub(super) async fn sign_out(
 }
 
 /// Returns the changes that sign out all devices of the user but `kept`.
-pub(crate) async fn signing_out(
+pub(crate) async fn sign_out_changes(
     shared: &Shared,
     uid: &Uid,
     kept: Option<Ts>,

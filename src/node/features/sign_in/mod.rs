@@ -40,15 +40,15 @@ use std::sync::Mutex;
 use chat_protocol::soft::DeviceRecord;
 
 pub(crate) use self::credentials::removal_endings;
-pub(crate) use self::devices::{is_signed_in, signing_out};
+pub(crate) use self::devices::{is_signed_in, sign_out_changes};
 pub(crate) use self::former_user::open_conversations_of;
 pub use self::limits::begin_sign_in;
-use self::limits::failed_sign_ins::FailedSignIns;
-#[cfg(test)]
-pub(crate) use self::limits::failed_sign_ins::password_change_key;
 use self::limits::first_passwords::FirstPasswords;
 pub(crate) use self::limits::forget_wrong_passwords;
-use self::limits::sign_in_pauses::SignInPauses;
+use self::limits::waits_by_address::WaitsByAddress;
+use self::limits::waits_by_name::WaitsByName;
+#[cfg(test)]
+pub(crate) use self::limits::waits_by_name::password_change_key;
 #[cfg(test)]
 pub(crate) use self::limits::{end_sign_in, has_used_free_tries};
 pub(crate) use self::login::{check_device, sign_in};
@@ -65,18 +65,18 @@ pub(crate) use self::sign_on::notices::{
 };
 pub(crate) use self::sign_on::sign_on;
 #[cfg(test)]
-pub(crate) use self::sign_out_all::end_everybodys;
+pub(crate) use self::sign_out_all::sign_out_everybody;
 pub(crate) use self::ssh_keys::ssh_key;
 pub use self::team_links::owner_link;
-pub(crate) use self::tickets::{make_for_claim, make_with_terms};
+pub(crate) use self::tickets::{create_claim_code, create_ticket};
 use crate::handler::{operator_routes, routes};
 use crate::online::presence::SessionId;
 
 #[derive(Default)]
 pub(crate) struct SignInState {
     passwords: Passwords,
-    failed_sign_ins: Mutex<FailedSignIns>,
-    pauses: Mutex<SignInPauses>,
+    waits_by_name: Mutex<WaitsByName>,
+    waits_by_address: Mutex<WaitsByAddress>,
     first_passwords: Mutex<FirstPasswords>,
     /// For each open session of a member, the member's device. The node regularly updates the last-seen times of these
     /// devices.

@@ -43,5 +43,5 @@ pub(super) async fn end_access(
     session: &mut OperatorSession,
     request::EndAccess { dry_run }: request::EndAccess,
 ) -> Result<answer::AccessEnded, Refusal> {
-    sign_out_all::end_everybodys(&session.shared, dry_run).await
+    sign_out_all::sign_out_everybody(&session.shared, dry_run).await
 }

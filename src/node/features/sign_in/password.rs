@@ -9,7 +9,7 @@ use chat_protocol::{ErrorCode, Re, Refusal, Ts, UserName, answer, request};
 use tokio::time::{Instant, sleep};
 
 use super::credentials::tell_of_team_link;
-use super::limits::failed_sign_ins::password_change_key;
+use super::limits::waits_by_name::password_change_key;
 use super::limits::{begin_sign_in, count_first_password, end_sign_in};
 use super::login::session_frame;
 use super::open_devices::device_opened;

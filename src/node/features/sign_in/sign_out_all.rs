@@ -22,7 +22,7 @@ const AFTER_CHANGE: Duration = Duration::from_secs(7 * 24 * 3600);
 ///
 /// # Errors
 /// `forbidden`, while the former secret still counts; `unavailable`.
-pub(crate) async fn end_everybodys(
+pub(crate) async fn sign_out_everybody(
     shared: &Shared,
     is_dry_run: bool,
 ) -> Result<EndedAccess, Refusal> {

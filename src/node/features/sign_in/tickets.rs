@@ -44,11 +44,11 @@ pub(super) async fn create(
     actor: &Actor,
     request: request::CreateTicket,
 ) -> Result<answer::Ticket, Refusal> {
-    make_with_terms(shared, actor, request.purpose, None).await
+    create_ticket(shared, actor, request.purpose, None).await
 }
 
 /// With `external`, the ticket is an invitation for external members, which ends at their end date at the latest.
-pub(crate) async fn make_with_terms(
+pub(crate) async fn create_ticket(
     shared: &Arc<Shared>,
     actor: &Actor,
     ticket: NewTicket,
@@ -107,7 +107,7 @@ pub(crate) async fn make_with_terms(
 }
 
 /// Returns the code with which the owner of an imported person chooses a password.
-pub(crate) async fn make_for_claim(
+pub(crate) async fn create_claim_code(
     shared: &Shared,
     uid: Uid,
     days: u32,
@@ -357,7 +357,7 @@ pub(super) async fn redeem(
     let fact = shared.decide(by, "", changes).await?;
     drop(redeeming);
     if let Some(terms) = external {
-        rooms::land(shared, &uid, &terms.rooms).await;
+        rooms::add_to_rooms(shared, &uid, &terms.rooms).await;
         rooms.extend(
             terms
                 .rooms

@@ -17,7 +17,7 @@ mod stats;
 
 pub(crate) use self::jobs::watch_health;
 pub(crate) use self::node_requests::{pong, stats_frame};
-pub(crate) use self::stats::in_full;
+pub(crate) use self::stats::admin_stats;
 pub use self::stats::own_figures;
 use crate::handler::{operator_routes, routes};
 

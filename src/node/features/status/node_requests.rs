@@ -9,7 +9,7 @@ use chat_protocol::server::Pong;
 use chat_protocol::stats::{NodeInfo, Stats};
 use chat_protocol::{Re, answer, request};
 
-use super::stats::{for_anyone, in_full};
+use super::stats::{admin_stats, for_anyone};
 use crate::features::rooms;
 use crate::handler::{Actor, Reply, Started};
 use crate::session::{Effect, NodeSession, StatsEvery};
@@ -115,7 +115,7 @@ async fn build_stats(
 ) -> Reply<answer::Stats> {
     let mut stats = if admin {
         rooms::count_open_rooms(&shared).await;
-        in_full(&shared, node.as_deref()).await
+        admin_stats(&shared, node.as_deref()).await
     } else {
         for_anyone(&shared)
     };

@@ -43,7 +43,7 @@ pub fn for_anyone(shared: &Shared) -> Stats {
 }
 
 /// Returns the statistics for an administrator, which include those of [`for_anyone`].
-pub async fn in_full(shared: &Shared, node: Option<&str>) -> Stats {
+pub async fn admin_stats(shared: &Shared, node: Option<&str>) -> Stats {
     let mut stats = for_anyone(shared);
     stats.figures = figures(shared, node).await;
     stats
@@ -52,7 +52,7 @@ pub async fn in_full(shared: &Shared, node: Option<&str>) -> Stats {
 /// Returns the figures of all nodes, and the settings of this one that `chat doctor` checks.
 pub(super) async fn checkup(shared: &Shared) -> Checkup {
     let (stats, health, extra_figures) = tokio::join!(
-        in_full(shared, Some("*")),
+        admin_stats(shared, Some("*")),
         health_reports::fresh_health(shared),
         health_reports::extra_figures_of_all(shared)
     );

@@ -10,7 +10,7 @@ use chat_protocol::requests::Either;
 use chat_protocol::{Refusal, Uid, answer, request};
 
 use crate::features::people::{self, guests};
-use crate::features::rooms::appoint_in_rooms_of;
+use crate::features::rooms::appoint_missing_managers;
 use crate::handler::{Actor, find_user, pagination, wait_for_confirmations};
 use crate::shared::Shared;
 
@@ -61,7 +61,7 @@ pub(super) async fn set_access(
             .await?;
     }
     people::store_stricter_outcomes(shared).await;
-    appoint_in_rooms_of(shared, &earlier_guests).await;
+    appoint_missing_managers(shared, &earlier_guests).await;
     let nodes = wait_for_confirmations(shared).await;
     // The change is made, so its answer must not fail for its length. Those who were named to be kept always fit.
     let keep = guests(shared);

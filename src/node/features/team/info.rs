@@ -105,7 +105,7 @@ pub(crate) fn newcomers(shared: &Shared, changes: &[Change]) -> Vec<Uid> {
 }
 
 /// In a team's chat, the name of a new member notifies them within a sentence only with `@`: "I will check" is not for Will.
-pub(crate) fn defaults_of(shared: &Shared, newcomers: &[Uid]) -> Vec<Change> {
+pub(crate) fn newcomer_defaults(shared: &Shared, newcomers: &[Uid]) -> Vec<Change> {
     let is_team =
         !newcomers.is_empty() && shared.accounts.read(|accounts| accounts.team.is_started());
     let settings = newcomers

@@ -23,7 +23,7 @@ use tokio::sync::Notify;
 
 pub(crate) use self::admission::{announced_access, note_exposure, prepare_team, start_team};
 pub(crate) use self::info::{
-    announce_team, defaults_of, is_reachable, newcomers, set_reachable, team_info,
+    announce_team, is_reachable, newcomer_defaults, newcomers, set_reachable, team_info,
 };
 pub use self::info::{awaits_owner, is_exposed, is_invite_only};
 use crate::handler::routes;

@@ -56,7 +56,7 @@ pub(super) async fn set(
     let changes = vec![change];
     shared.decide(actor.author(), "", changes).await?;
     if let Some((uid, _)) = &actor.user {
-        rooms::land(shared, uid, &added).await;
+        rooms::add_to_rooms(shared, uid, &added).await;
     }
     Ok(settings(shared, actor))
 }

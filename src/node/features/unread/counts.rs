@@ -96,7 +96,7 @@ pub(crate) fn count_mentions(
 }
 
 /// Returns whether the user has read the message in its thread, or alone.
-pub(crate) fn is_read_apart(
+pub(crate) fn is_read_individually(
     reader: &Reader,
     uid: &Uid,
     room: &RoomKey,

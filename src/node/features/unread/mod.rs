@@ -30,7 +30,7 @@ use chat_protocol::Uid;
 use chat_protocol::requests::RoomReceipts;
 
 pub(crate) use self::counter::Counter;
-pub(crate) use self::counts::{count_mentions, is_read_apart, with_counter};
+pub(crate) use self::counts::{count_mentions, is_read_individually, with_counter};
 pub(crate) use self::marks::show_marks;
 pub(crate) use self::mention_notices::{MentionQueue, start_mention_notices};
 pub(crate) use self::read_marker::show_read;

@@ -8,7 +8,7 @@ use chat_protocol::server::Message;
 use chat_protocol::{Event, MessageId, Origin, RoomKey, Seq, VersionVector};
 
 use super::current_message::{message_without_reactions, new_message};
-use super::pages::Page;
+use super::pagination::Page;
 use super::reader::{Reader, event_at};
 use super::slow_reader_replay::{Replay, Replayed};
 use crate::store::error::StoreError;

@@ -1,7 +1,7 @@
 //! Writes the content of all rooms as text, so that tests can compare stores that hold the same events.
 
 use super::current_message::{self, MESSAGE_COLUMNS, MESSAGE_JOINS};
-use super::pages::sort;
+use super::pagination::sort;
 use super::reader::Reader;
 use crate::store::error::StoreError;
 

@@ -9,7 +9,7 @@ use chat_protocol::{RoomKey, Seq, Ts, VersionVector};
 
 use super::current_message::{self, message_bytes, update_bytes};
 use super::missed_events::{MissedEvents, VisibleChange};
-use super::pages::sort;
+use super::pagination::sort;
 use super::reader::Reader;
 use crate::store::error::StoreError;
 use crate::store::soft::read_markers::HeldLogs;

@@ -10,7 +10,7 @@ mod last_messages;
 pub(super) mod message_scan;
 pub(super) mod missed_events;
 pub(super) mod missed_messages;
-pub(super) mod pages;
+pub(super) mod pagination;
 mod pins;
 mod reaction_changes;
 pub(super) mod reader;

@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::{MessageId, RoomKey, Ts, Uid, UserName};
 
-use super::pages::Page;
+use super::pagination::Page;
 use super::reader::Reader;
 use crate::store::error::StoreError;
 use crate::store::tables::interner::Rid;

@@ -1,5 +1,5 @@
 //! Reads the log: rooms, topics, single messages, and the events that peers request. Other modules add methods to
-//! [`Reader`]. For example, `pages` reads pages of messages, `missed_messages` and `slow_reader_replay` read what a
+//! [`Reader`]. For example, `pagination` reads pages of messages, `missed_messages` and `slow_reader_replay` read what a
 //! client has missed, and `soft_state` reads the names of users and how far each user has read.
 
 use std::cell::RefCell;

@@ -18,7 +18,7 @@ use super::query::{Query, Term};
 use super::words::{self, words};
 use crate::store::error::StoreError;
 use crate::store::reading::current_message::{MESSAGE_COLUMNS, MESSAGE_JOINS, read_message};
-use crate::store::reading::pages::{Page, sort};
+use crate::store::reading::pagination::{Page, sort};
 use crate::store::reading::reader::Reader;
 use crate::store::tables::interner::{Oid, Rid};
 

@@ -45,7 +45,7 @@ use tokio::sync::{OwnedSemaphorePermit, watch};
 
 use super::error::StoreError;
 use super::reading::background::ReadPlaces;
-use super::reading::pages::Page;
+use super::reading::pagination::Page;
 use super::reading::reader::Reader;
 use super::tables::schema;
 use super::writing::writer::SharedState;

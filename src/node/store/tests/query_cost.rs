@@ -7,7 +7,7 @@ use rusqlite::StatementStatus;
 
 use super::*;
 use crate::store::disk::data_folder::LOG_FILE;
-use crate::store::reading::pages;
+use crate::store::reading::pagination;
 use crate::store::tables::event_rows::kind;
 use crate::store::tables::schema;
 
@@ -61,7 +61,7 @@ fn join_cost(node: &TestStore, room: &str) -> i32 {
         select.get_status(StatementStatus::VmStep)
     };
     reader.newest(&room, 50, &held).unwrap();
-    steps(&pages::page_sql("<", "DESC"), &room)
+    steps(&pagination::page_sql("<", "DESC"), &room)
 }
 
 #[tokio::test]
@@ -121,7 +121,10 @@ async fn each_sql_statement_is_planned_only_once_for_all_values() {
     let writer = schema::open_writer(&path).unwrap();
     let reader = schema::open_reader(&path).unwrap();
     let selects = all_statements().filter(|statement| statement.starts_with("SELECT "));
-    let pages = [pages::page_sql("<", "DESC"), pages::page_sql(">", "ASC")];
+    let pages = [
+        pagination::page_sql("<", "DESC"),
+        pagination::page_sql(">", "ASC"),
+    ];
     for sql in selects.chain(pages) {
         for conn in [&writer, &reader] {
             let mut select = conn.prepare(&sql).unwrap();

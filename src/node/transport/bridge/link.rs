@@ -322,7 +322,7 @@ impl BridgeLink {
     /// knows the cluster's secret. A new request replaces an earlier one that has no response yet.
     pub(super) fn request_figures(&mut self, number: u32) {
         let shared = Arc::clone(&self.shared);
-        let asking = async move { status::in_full(&shared, Some("*")).await };
+        let asking = async move { status::admin_stats(&shared, Some("*")).await };
         self.pending_figures = Some((number, Box::pin(asking)));
     }
 

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use chat_client::{Command, Priority};
-use chat_protocol::requests::{Answer, Page, Paged, TypedRequest};
+use chat_protocol::requests::{Answer, Page, Paginated, TypedRequest};
 use chat_protocol::server::ErrorFrame;
 use chat_protocol::{ClientFrame, ErrorCode, Re, RoomRef, ServerFrame};
 
@@ -230,7 +230,7 @@ impl<R: TypedRequest> Asking<'_, R> {
     }
 }
 
-impl<R: Paged<Answer: Keepable> + Keepable> Asking<'_, R> {
+impl<R: Paginated<Answer: Keepable> + Keepable> Asking<'_, R> {
     /// Like [`Asking::then`], but joins all pages of the list.
     pub(crate) fn then_all_pages<H: Handled>(
         self,

@@ -1,4 +1,4 @@
-/** Notes when the web app has to ask for the list of rooms again. `rooms/roomPages.ts` sends the request. */
+/** Notes when the web app has to ask for the list of rooms again. `rooms/roomPagination.ts` sends the request. */
 import { ROOMS_FRESH_MS } from "../../protocol/limits";
 import type { UpdateContext } from "./updateContext";
 

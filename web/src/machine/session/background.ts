@@ -5,7 +5,7 @@
 
 import type { State } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
-import { requestDueRooms } from "../rooms/roomPages";
+import { requestDueRooms } from "../rooms/roomPagination";
 import { requestStaleCounts } from "../rooms/unreadCounts";
 import { requestStaleThreads } from "../threads/following";
 

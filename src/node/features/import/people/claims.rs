@@ -44,7 +44,7 @@ pub(crate) async fn claim(
         // The rooms come first, so that a guest is external before anybody can sign in.
         arrive(shared, &Lists::read(shared), &uid).await?;
         introduce(shared, &uid);
-        let ticket = sign_in::make_for_claim(shared, uid, days).await?;
+        let ticket = sign_in::create_claim_code(shared, uid, days).await?;
         return Ok(Some(ticket));
     };
     let (owner, _) = find_person(shared, by)?;
@@ -181,7 +181,7 @@ async fn take_back(
     holder.gives_back = Some(person.clone());
     // The rooms come first, so that the operator can repeat an undo that was interrupted.
     access::settle(shared, &lists, &holder).await?;
-    landing::land(shared, &lists, &holder).await?;
+    landing::add_to_rooms(shared, &lists, &holder).await?;
     let unlinked = Change::Successor {
         uid: person.clone(),
         successor: None,
@@ -210,7 +210,9 @@ async fn take_back(
 async fn arrive(shared: &Shared, lists: &Lists, uid: &Uid) -> Result<(), Refusal> {
     let holder = Holder::of(shared, uid);
     access::settle(shared, lists, &holder).await?;
-    landing::land(shared, lists, &holder).await.map(drop)
+    landing::add_to_rooms(shared, lists, &holder)
+        .await
+        .map(drop)
 }
 
 /// Settles the people whose conversations or moderator a claim has changed.

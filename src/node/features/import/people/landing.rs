@@ -33,7 +33,7 @@ struct Entry {
     end: Ts,
 }
 
-pub(super) async fn land(
+pub(super) async fn add_to_rooms(
     shared: &Shared,
     lists: &Lists,
     holder: &Holder,

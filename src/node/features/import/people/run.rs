@@ -185,7 +185,7 @@ impl ImportedLists {
             let outcome = if !has_messages && (holder.has_arrived || has_roles()) {
                 access::settle(shared, &lists, &holder).await?
             } else if has_messages && holder.has_arrived {
-                landing::land(shared, &lists, &holder).await?
+                landing::add_to_rooms(shared, &lists, &holder).await?
             } else {
                 continue;
             };

@@ -149,7 +149,7 @@ async fn bring_members(shared: &Shared, from: &RoomName, to: &RoomName) -> Resul
             .own
             .is_off_again()
         {
-            rooms::land(shared, &uid, std::slice::from_ref(to)).await;
+            rooms::add_to_rooms(shared, &uid, std::slice::from_ref(to)).await;
         }
     }
     Ok(())

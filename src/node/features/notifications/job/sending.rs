@@ -28,7 +28,7 @@ use crate::features::notifications::schedule::Note;
 use crate::features::notifications::schedule::attempt::Attempt;
 use crate::features::notifications::sending::send_to_target;
 use crate::features::notifications::user_settings::passes_quiet_hours;
-use crate::features::unread::{count_mentions, is_read_apart};
+use crate::features::unread::{count_mentions, is_read_individually};
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 use crate::store::{Reader, StoreError};
@@ -223,7 +223,7 @@ fn check(
         };
         if shared.accounts.read(is_paged)
             || (note.edited_message.is_none()
-                && reader.or_empty(is_read_apart(reader, &uid, &note.room, &message))?)
+                && reader.or_empty(is_read_individually(reader, &uid, &note.room, &message))?)
         {
             return Ok(false);
         }

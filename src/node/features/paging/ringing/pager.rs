@@ -30,7 +30,7 @@ use crate::support::injected_faults::{InjectedFault, is_injected};
 
 #[derive(Default)]
 pub(crate) struct Pager {
-    messages: HashMap<MessageId, Paged>,
+    messages: HashMap<MessageId, Paginated>,
     devices: HashMap<TargetId, Device>,
     /// The time of the last call of [`Pager::begin`].
     looked_at: Ts,
@@ -56,7 +56,7 @@ pub(crate) struct Page {
 }
 
 #[derive(Default)]
-struct Paged {
+struct Paginated {
     known_since: Ts,
     /// An acknowledgement that this node's database may lack.
     acknowledged_by: Option<Uid>,
@@ -92,9 +92,9 @@ struct Retry {
 impl Pager {
     /// Takes what another node, the database or a request says.
     pub(crate) fn hear(&mut self, news: PagingNews, now: Ts) {
-        let paged = self.messages.entry(news.id).or_insert_with(|| Paged {
+        let paged = self.messages.entry(news.id).or_insert_with(|| Paginated {
             known_since: now,
-            ..Paged::default()
+            ..Paginated::default()
         });
         paged.acknowledged_by = paged.acknowledged_by.take().or(news.acknowledged_by);
         paged.is_resolved |= news.is_resolved;
@@ -327,9 +327,9 @@ impl Pager {
             let paged = self
                 .messages
                 .entry(page.id.clone())
-                .or_insert_with(|| Paged {
+                .or_insert_with(|| Paginated {
                     known_since: now,
-                    ..Paged::default()
+                    ..Paginated::default()
                 });
             let progress = paged
                 .targets

@@ -249,7 +249,7 @@ pub(crate) async fn reset_password(attempt: &Attempt<'_>, target: Target) -> Out
     attempt.require_secure()?;
     moderation::check_not_removed(shared, &target.uid, name)?;
     attempt.confirm("Create reset link", &format!("Whoever opens the link chooses a new password, and signs in as {name}. That signs out their other devices, and removes their notification devices and addresses."))?;
-    let link = sign_in::make_with_terms(
+    let link = sign_in::create_ticket(
         shared,
         actor,
         NewTicket::Password {
@@ -298,7 +298,7 @@ pub(crate) async fn sign_out(attempt: &Attempt<'_>, Target { uid, name, rank }: 
         return Err(invalid(format!("{name} has no password, and could not sign in again. Ban a guest, or revoke an app, instead")).into());
     }
     attempt.confirm(&format!("Sign out {name}"), &format!("{name} will be signed out on all devices, and can sign in again. Their SSH keys and the invitations that they created will be revoked.\nTheir notification devices and addresses will be removed, so no page reaches their phone until they add it again."))?;
-    let mut changes = sign_in::signing_out(shared, &uid, None).await?;
+    let mut changes = sign_in::sign_out_changes(shared, &uid, None).await?;
     changes.push(Change::SignedOutByAdministrator { uid });
     shared.decide(actor.author(), "", changes).await?;
     Ok(report(format!(

@@ -10,7 +10,7 @@ use chat_protocol::{ErrorCode, Refusal, RoomName, RoomRef, Ts, Uid, UserName, an
 
 use super::{check_external_possible, external_room_change, read_shared_rooms};
 use crate::accounts::facts::{External, Occasion};
-use crate::features::rooms::{self, appoint_in_rooms_of};
+use crate::features::rooms::{self, appoint_missing_managers};
 use crate::features::sign_in::{self, removal_endings};
 use crate::handler::pagination::{self, Page};
 use crate::handler::{Actor, find_person, forbidden, wait_for_confirmations};
@@ -50,7 +50,7 @@ pub(crate) async fn invite_external(
         days,
         uses,
     };
-    let ticket = sign_in::make_with_terms(
+    let ticket = sign_in::create_ticket(
         shared,
         actor,
         invitation,
@@ -165,8 +165,8 @@ pub(crate) async fn set_external(
     if !changes.is_empty() {
         check_external_possible(shared)?;
         shared.decide(actor.author(), "", changes).await?;
-        rooms::land(shared, &uid, &add).await;
-        appoint_in_rooms_of(shared, std::slice::from_ref(&uid)).await;
+        rooms::add_to_rooms(shared, &uid, &add).await;
+        appoint_missing_managers(shared, std::slice::from_ref(&uid)).await;
         read_shared_rooms(shared, Some(&uid)).await?;
         wait_for_confirmations(shared).await;
     }
@@ -184,7 +184,7 @@ async fn make_full_member(
         let mut changes = before.ending(&uid);
         changes.extend(shared.accounts.read(|accounts| accounts.lifting_end(&uid)));
         shared.decide(actor.author(), "", changes).await?;
-        rooms::land(shared, &uid, &rooms::landing_rooms(shared)).await;
+        rooms::add_to_rooms(shared, &uid, &rooms::landing_rooms(shared)).await;
     }
     Ok(answer(
         shared,

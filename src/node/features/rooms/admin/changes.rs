@@ -7,7 +7,7 @@ use chat_protocol::{Refusal, RoomName, RoomRef, Uid};
 
 use crate::features::people;
 use crate::features::rooms::joining::create_room;
-use crate::features::rooms::landing::land;
+use crate::features::rooms::landing::add_to_rooms;
 use crate::features::rooms::{members, private_rooms, rename_and_archive};
 use crate::handler::admin::{Admin, Attempt, Outcome, invalid, line_with, report, unchanged};
 use crate::handler::{find_recipient, forbidden};
@@ -57,7 +57,7 @@ pub(crate) async fn create(attempt: &Attempt<'_>, room: RoomRef) -> Outcome {
     };
     create_room(shared, &name).await.map_err(Refusal::from)?;
     if let Some(uid) = actor.uid() {
-        land(&shared, uid, std::slice::from_ref(&name)).await;
+        add_to_rooms(&shared, uid, std::slice::from_ref(&name)).await;
     }
     Ok(report(format!(
         "Created the room {}.",

@@ -86,7 +86,7 @@ pub(crate) async fn invite(
     )?;
     Ok(created(
         attempt,
-        tickets::make_with_terms(
+        tickets::create_ticket(
             shared,
             actor,
             NewTicket::Invite {

@@ -1,8 +1,8 @@
 //! Slows down the guessing of passwords and codes, and the making of accounts.
 
-pub(super) mod failed_sign_ins;
 pub(super) mod first_passwords;
-pub(super) mod sign_in_pauses;
+pub(super) mod waits_by_address;
+pub(super) mod waits_by_name;
 
 use std::net::IpAddr;
 
@@ -11,7 +11,7 @@ use chat_protocol::fact::Change;
 use chat_protocol::password::Password;
 use chat_protocol::{NameKey, Refusal};
 
-use self::failed_sign_ins::password_change_key;
+use self::waits_by_name::password_change_key;
 use crate::shared::Shared;
 
 /// Counts an attempt to sign in with a password.
@@ -20,20 +20,20 @@ use crate::shared::Shared;
 /// `rate_limited`, after too many wrong passwords for this name.
 pub fn begin_sign_in(shared: &Shared, name: &NameKey) -> Result<(), Refusal> {
     let now = shared.steady();
-    lock(&shared.sign_in().failed_sign_ins).begin(name, now)
+    lock(&shared.sign_in().waits_by_name).begin(name, now)
 }
 
 /// Records that the password was right. The earlier wrong passwords for this name then no longer count.
 pub fn end_sign_in(shared: &Shared, name: &NameKey) {
-    lock(&shared.sign_in().failed_sign_ins).clear(name);
+    lock(&shared.sign_in().waits_by_name).clear(name);
 }
 
 pub(crate) fn has_used_free_tries(shared: &Shared, name: &NameKey) -> bool {
-    lock(&shared.sign_in().failed_sign_ins).has_used_free_tries(name)
+    lock(&shared.sign_in().waits_by_name).has_used_free_tries(name)
 }
 
 pub(super) fn note_wrong_password(shared: &Shared, name: &NameKey, password: &Password) {
-    lock(&shared.sign_in().failed_sign_ins).note_wrong(name, password);
+    lock(&shared.sign_in().waits_by_name).note_wrong(name, password);
 }
 
 /// Ends the wait for wrong passwords if the change sets a new password, because they were tries at the former one.
@@ -56,7 +56,7 @@ pub(crate) fn forget_wrong_passwords(shared: &Shared, change: &Change) {
 
 /// Records that the node was too busy to check the password, so that the attempt does not count as a wrong one.
 pub fn cancel_sign_in(shared: &Shared, name: &NameKey) {
-    lock(&shared.sign_in().failed_sign_ins).cancel(name);
+    lock(&shared.sign_in().waits_by_name).cancel(name);
 }
 
 /// Throttles guessing: waits if this address has just sent a wrong sign-in code or password. Call this before
@@ -65,7 +65,7 @@ pub fn cancel_sign_in(shared: &Shared, name: &NameKey) {
 /// # Errors
 /// `rate_limited`, if too many attempts from this address are already waiting.
 pub async fn wait_for_sign_in(shared: &Shared, address: IpAddr) -> Result<(), Refusal> {
-    let wait = lock(&shared.sign_in().pauses).begin(address, shared.steady())?;
+    let wait = lock(&shared.sign_in().waits_by_address).begin(address, shared.steady())?;
     if !wait.is_zero() {
         tokio::time::sleep(wait).await;
     }
@@ -82,5 +82,5 @@ pub fn count_first_password(shared: &Shared, address: IpAddr) -> Result<(), Refu
 
 /// Delays the next sign-in attempts from this address. Call this after a wrong code or password.
 pub fn pause_sign_ins(shared: &Shared, address: IpAddr) {
-    lock(&shared.sign_in().pauses).start(address, shared.steady());
+    lock(&shared.sign_in().waits_by_address).start(address, shared.steady());
 }

@@ -8,7 +8,7 @@ use chat_protocol::fact::{Author, Change, SignedOn};
 use chat_protocol::{Refusal, Uid};
 
 use crate::accounts::facts::{Accounts, is_same_issuer};
-use crate::features::rooms::appoint_in_rooms_of;
+use crate::features::rooms::appoint_missing_managers;
 use crate::handler::{find_user, forbidden, wait_for_confirmations};
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
@@ -36,7 +36,7 @@ pub(super) async fn remove_lapsed(shared: &Shared, issuer: &str) {
         users.truncate(MEMBERS_PER_FACT);
         let changes = users.iter().flat_map(lapse).collect();
         match shared.decide_unless_changed(revision, WHY, changes).await {
-            Ok(true) => appoint_in_rooms_of(shared, &users).await,
+            Ok(true) => appoint_missing_managers(shared, &users).await,
             Ok(false) => {}
             // The next sign-on tries again.
             Err(error) => {

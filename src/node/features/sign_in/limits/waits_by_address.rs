@@ -28,7 +28,7 @@ const OTHERS: IpAddr = IpAddr::V4(Ipv4Addr::UNSPECIFIED);
 
 /// The IP addresses from which a wrong code or password has come in the last second.
 #[derive(Debug, Default)]
-pub struct SignInPauses {
+pub struct WaitsByAddress {
     by_address: HashMap<IpAddr, SignInPause>,
 }
 
@@ -39,7 +39,7 @@ struct SignInPause {
     waiting: u32,
 }
 
-impl SignInPauses {
+impl WaitsByAddress {
     /// Returns how long a new sign-in attempt has to wait before its code or password may be checked.
     ///
     /// # Errors
@@ -106,7 +106,7 @@ mod tests {
 
     #[test]
     fn tries_from_an_address_wait_together_for_the_end_of_one_pause() {
-        let mut pauses = SignInPauses::default();
+        let mut pauses = WaitsByAddress::default();
         assert_eq!(
             pauses.begin(address(1), SteadyTime::START),
             Ok(Duration::ZERO)
@@ -128,7 +128,7 @@ mod tests {
 
     #[test]
     fn a_guesser_with_very_many_addresses_has_to_wait_too() {
-        let mut pauses = SignInPauses::default();
+        let mut pauses = WaitsByAddress::default();
         for n in 0..20_000 {
             pauses.start(address(n), SteadyTime::START);
         }

@@ -31,7 +31,7 @@ pub(crate) fn password_change_key(uid: &Uid) -> NameKey {
 /// The number of wrong passwords for each user name. Names without an account are tracked too; otherwise being blocked
 /// would reveal that an account exists.
 #[derive(Debug, Default)]
-pub struct FailedSignIns {
+pub struct WaitsByName {
     names: HashMap<NameKey, Tries>,
     /// Its key is random.
     hasher: RandomState,
@@ -55,8 +55,8 @@ impl Tries {
     }
 }
 
-impl FailedSignIns {
-    /// Counts a sign-in attempt. Call this before checking the password, and call [`FailedSignIns::clear`] if the
+impl WaitsByName {
+    /// Counts a sign-in attempt. Call this before checking the password, and call [`WaitsByName::clear`] if the
     /// password is right. If attempts were counted only after the check, an attacker could avoid being blocked by
     /// sending many in parallel.
     ///
@@ -154,7 +154,7 @@ mod tests {
 
     #[test]
     fn after_ten_wrong_passwords_each_further_one_doubles_the_wait() {
-        let mut failed = FailedSignIns::default();
+        let mut failed = WaitsByName::default();
         let alice = key("alice");
         let mut now = SteadyTime::START;
         for _ in 0..10 {
@@ -183,7 +183,7 @@ mod tests {
 
     #[test]
     fn a_client_that_keeps_trying_a_former_password_causes_no_wait() {
-        let mut failed = FailedSignIns::default();
+        let mut failed = WaitsByName::default();
         let alice = key("alice");
         let former = Password::parse("tea at five, please").unwrap();
         for _ in 0..3 * FREE_TRIES {
@@ -194,7 +194,7 @@ mod tests {
 
     #[test]
     fn attempts_that_were_never_checked_cause_no_wait() {
-        let mut failed = FailedSignIns::default();
+        let mut failed = WaitsByName::default();
         let alice = key("alice");
         for _ in 0..3 * FREE_TRIES {
             assert_eq!(failed.begin(&alice, SteadyTime::START), Ok(()));
@@ -204,7 +204,7 @@ mod tests {
 
     #[test]
     fn a_flood_of_names_does_not_free_a_name_that_has_to_wait() {
-        let mut failed = FailedSignIns::default();
+        let mut failed = WaitsByName::default();
         let alice = key("alice");
         while failed.begin(&alice, SteadyTime::START).is_ok() {}
         for n in 0..2 * NAMES_MAX {
