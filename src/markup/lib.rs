@@ -3,6 +3,8 @@
 //!
 //! Invariant: the parser reads each line once for each level of nesting, and the number of levels is bounded, so the
 //! time is linear in the length of the text.
+//!
+//! No library parses it, because the chat has its own dialect, in which `snake_case` and `2*3*4` are not markup.
 
 mod alert_labels;
 mod blocks;

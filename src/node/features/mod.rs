@@ -3,8 +3,8 @@
 //! A feature's `mod.rs` explains it, and is its whole interface: the functions that others may call, the handler of each request
 //! (`routes!`), and the jobs. Its state is private, and [`Shared`] hands it out, as in `shared.apps()`.
 //!
-//! A feature uses only those before it in `src/architecture_tests/layers.rs`. Its `admin` module is the exception: one form shows
-//! what several features know.
+//! A feature uses only those before it in `src/architecture_tests/layers.rs`. That file lists the exceptions, each with
+//! its reason. An `admin` module may use any feature, because one form shows what several of them know.
 
 pub(crate) mod apps;
 pub(crate) mod audit;
@@ -33,6 +33,7 @@ use std::sync::Arc;
 
 use crate::shared::Shared;
 
+/// `start.rs` itself starts the few tasks that get their work from the publishing task, or have to finish it when the node stops.
 pub(crate) fn start_jobs(shared: &Arc<Shared>) {
     rooms::start_jobs(shared);
     people::start_jobs(shared);

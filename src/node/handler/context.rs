@@ -84,7 +84,8 @@ impl RequestContext {
         Reply::refused(self.re, refusal)
     }
 
-    /// Returns the room that the user refers to, if the user may read and write there.
+    /// Returns the room that the user refers to, if the user sees it and has joined it. A write also needs
+    /// `check_may_write`.
     pub(crate) fn authorize_room(&self, room: &RoomRef) -> Result<RoomKey, RequestError> {
         match self.shared.access().find_room(room, &self.user.uid)? {
             RoomKey::Room(name) if !self.user.is_in(&name) => Err(RequestError::NotInRoom(name)),

@@ -30,7 +30,7 @@ pub use subscriptions::{Drained, SubscriptionId, SubscriptionStart, Subscription
 
 /// The channels of this node, and the version vector of the events that were published in them.
 ///
-/// Order of locks: `published`, `channels`, then the locks inside a channel. No lock is held across an `.await`.
+/// `docs/dev/LOCKS.md` has the order of its locks. No lock is held across an `.await`.
 #[derive(Debug, Default)]
 pub struct Hub {
     /// The version vector of the events that the channels have received. Its lock is held while the frames of a commit

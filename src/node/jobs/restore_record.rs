@@ -1,5 +1,7 @@
 //! Records a restore from a backup as a fact, once no other node can supply more. Until then, a message that this node
 //! lacks may still arrive, so clients must not call it lost.
+//!
+//! The fact is part of the keys of offline copies, so each device learns of the restore once.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -228,7 +228,7 @@ pub(crate) fn judge_health(shared: &Shared) -> Health {
     health
 }
 
-/// Like [`Shared::judge_health`], with the present numbers in the texts.
+/// Like [`judge_health`], with the present numbers in the texts.
 pub(crate) async fn fresh_health(shared: &Shared) -> Health {
     let _ = tokio::join!(
         fresh_reports(shared),

@@ -233,8 +233,7 @@ impl Shared {
         }
     }
 
-    /// Locks the online users and their names. Hold the lock only for a moment, and take it before any lock of the hub
-    /// (which owns the rooms' ring buffers), never after it.
+    /// Locks the online users and their names. Hold the lock only for a moment. `docs/dev/LOCKS.md` has the order of locks.
     pub fn lock_people(&self) -> std::sync::MutexGuard<'_, People> {
         lock(&self.people)
     }

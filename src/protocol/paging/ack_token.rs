@@ -1,7 +1,8 @@
 //! The token behind a notification's Acknowledge button: `UID.DEVICE.SENT.PAGES.MAC`.
 //!
-//! It lists the pages that the notification has announced, so any node can check it without stored state, also after
-//! the sending node has died. A range of times would not do: it would include an older page that arrives late.
+//! It lists the pages that the notification has announced, and is signed with a key from the cluster's secret. So any node
+//! can check it without stored state, also after the sending node has died. A range of times would not do: it would include
+//! an older page that arrives late.
 
 use std::fmt;
 

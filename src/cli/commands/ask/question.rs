@@ -6,6 +6,9 @@
 //!
 //! An approval counts once. The run that has asked needs only its own node, so that a lone survivor can approve. A run
 //! that takes over needs all nodes, because any of them may have the only record of an earlier use.
+//!
+//! A question is an ordinary message. Its nonce says that it is one, and the nonce of a reply that its answer was used, so
+//! nothing else is stored.
 
 use std::collections::BTreeSet;
 

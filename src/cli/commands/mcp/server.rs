@@ -2,6 +2,9 @@
 //!
 //! It speaks two generations. Up to 2025-11-25, a client begins with `initialize`. From 2026-07-28 on, each request
 //! names its version in `_meta`, and results have some more fields. The server keeps no session for either.
+//!
+//! A server with only tools needs six methods, while the official library `rmcp` would add ten crates. The official clients
+//! test this one.
 
 use std::collections::HashMap;
 use std::io::{BufRead, Read};

@@ -9,7 +9,8 @@
 //! | `outgoing_webhooks` | posting a room's messages to a URL |
 //! | `jobs` | sharing the rates with other nodes, and saving the feeds for a restart |
 //!
-//! The bridge turns incoming webhooks and Slack's API into these requests. `paging` has the alerts of monitors.
+//! The bridge turns incoming webhooks and Slack's API into these requests, so no code here knows Slack's forms.
+//! `paging` has the alerts of monitors.
 
 pub(crate) mod admin;
 mod events;

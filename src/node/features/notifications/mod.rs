@@ -17,6 +17,8 @@
 //! Targets, keywords, quiet hours and the key for Web Push are facts; those of a removed target or an erased person are
 //! overwritten. Levels, pauses, and what was seen and sent change often, and so are registers. Groups are facts with
 //! all their earlier members, so a message notifies the same people on every node and at any later time.
+//!
+//! Neither a client nor the log ever gets a target's address.
 
 mod audience;
 mod content;

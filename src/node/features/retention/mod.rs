@@ -1,4 +1,5 @@
-//! Retention and erasing: how messages leave the disk. Each node deletes its own copies, so that needs no agreement.
+//! Retention and erasing: how messages leave the disk. Each node deletes its own copies, so that needs no frame and no
+//! agreement. Nodes compare only pieces of a log in which the same events are erased.
 //!
 //! | file | job |
 //! |---|---|

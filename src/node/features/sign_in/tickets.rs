@@ -32,7 +32,7 @@ use crate::shared::Shared;
 const TYPED_CHARS: usize = 8;
 pub(super) const CLICKED_CHARS: usize = 20;
 
-/// Delay before the node refuses a wrong ticket code, to slow down guessing. [`Shared::wait_for_sign_in`] also delays
+/// Delay before the node refuses a wrong ticket code, to slow down guessing. `wait_for_sign_in` also delays
 /// further attempts from the same IP address on other connections.
 pub(super) const WRONG_TICKET_PAUSE: Duration = Duration::from_secs(1);
 

@@ -1,4 +1,6 @@
 //! Builds the responses to `stats` requests: basic statistics for any user, and detailed ones for an administrator.
+//!
+//! They never name a private room.
 
 use std::sync::{Mutex, OnceLock};
 

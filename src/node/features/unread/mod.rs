@@ -1,6 +1,8 @@
 //! Unread messages and mentions. The node alone counts them; a client adds only the messages that arrive afterwards.
 //!
-//! No count is stored: each request reads the log, and only the rooms that concern the user.
+//! No count is stored, so none can go wrong after an edit, an expiry or a partition. Each request reads the log, and takes time
+//! for each unread message. Nothing else adds to that: the store's mention index finds the mentions in other rooms, and a count
+//! skips the logs without news in a room.
 //!
 //! | file | job |
 //! |---|---|

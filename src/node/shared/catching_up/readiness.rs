@@ -1,5 +1,8 @@
 //! Decides when a starting node knows enough to let people in, and to delete expired messages. Another node may have
 //! removed somebody, closed the chat, or ended a retention limit. This module does no I/O and reads no clock.
+//!
+//! A file beside the log says whether the log is new, restored or the node's own (`store::provenance`). Nodes read each other's
+//! readiness from the kinds of their alarms, which every engine and version already carries.
 
 use std::time::Duration;
 

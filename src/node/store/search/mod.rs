@@ -6,6 +6,9 @@
 //! the log. So the thread rebuilds the index if it is missing or damaged, or belongs to another version or another log.
 //! Searches return the messages as they are in the log.
 //!
+//! The thread takes new events after a pause, or when a search waits, so that a burst of edits is indexed once. It merges in
+//! steps of about 1 MiB, so that no transaction needs the index's size again.
+//!
 //! # Reading order
 //!
 //! `words` (how texts are split into words), `query` (what the user typed), `index_file` (the tables),

@@ -1,6 +1,8 @@
 //! Reads PagerDuty's Events API v2, which most monitors can send. An event is a report about one alert, which its
 //! `dedup_key` alone identifies. The URL has the token, so `routing_key` is ignored.
 //!
+//! Monitors that cannot send it need a template of three fields, and no code here.
+//!
 //! No message shows the key, because it may be a secret, such as a check's code in Healthchecks.
 
 use chat_gateway::switchboard::now;
