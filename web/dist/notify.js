@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"d237175aa870c36b","script":"assets/index-CTswjZfL.js","assets":["assets/ClosedLinks-CLfQhOKN.js","assets/CodeForm-DopM_26E.js","assets/Dialogs-IEZbCYcY.js","assets/EmojiPicker-C_L9rPmu.js","assets/ListPanels-CEsTqEE8.js","assets/NewPersonForm-DAHdE0s6.js","assets/SearchPanel-CYxKXNFy.js","assets/SetupSteps-Dz4xt6bt.js","assets/ShortcutsHelp-BZAD8YWd.js","assets/Switcher-DjE9YWFz.js","assets/TrialGuide-Bzch12bD.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-BQn2aRW3.js","assets/emoji-BrLwP2k7.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-CTswjZfL.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"1b1115d473cbc0a3","script":"assets/index-C0xFVYog.js","assets":["assets/ClosedLinks-eiNbKGWM.js","assets/CodeForm-BU9nlqu9.js","assets/Dialogs-D_xlIWLv.js","assets/EmojiPicker-DWADFkso.js","assets/ListPanels-DmP9fU1q.js","assets/NewPersonForm-CiG_UARR.js","assets/SearchPanel-CqaNXWKu.js","assets/SetupSteps-wCu7Qixy.js","assets/ShortcutsHelp-2cbnF14v.js","assets/Switcher-DL7ONj0z.js","assets/TrialGuide-Ch2nPXN2.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-DUB31zmt.js","assets/emoji-CcUr7zT_.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-C0xFVYog.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.
