@@ -16,5 +16,8 @@ mod architecture_tests;
 mod cli;
 mod public_api;
 
+// The crate has no code, and Cargo would warn that it is unused.
+#[cfg(feature = "shared-build")]
+use chat_workspace_hack as _;
 pub use cli::{Program, run};
 pub use public_api::{client, node, protocol, web};

@@ -13,9 +13,9 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     # The packages need a C library at least as new as that of the machine which builds them.
-    container: rust:1.95.0-bookworm
+    container: rust:1.100.1-bookworm
     env:
-      RUSTUP_TOOLCHAIN: 1.95.0
+      RUSTUP_TOOLCHAIN: 1.100.1
     steps:
       - uses: actions/checkout@v5
         with:

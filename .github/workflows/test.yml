@@ -18,7 +18,7 @@ concurrency:
 
 env:
   # A newer compiler brings new lints, so raise this version in a commit of its own.
-  RUSTUP_TOOLCHAIN: 1.95.0
+  RUSTUP_TOOLCHAIN: 1.100.1
   # All random cases, as in ./test all.
   CHAT_THOROUGH: 1
 
@@ -28,7 +28,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 55
     container:
-      image: rust:1.95.0-bookworm
+      image: rust:1.100.1-bookworm
       # The tests create network namespaces and loop devices, and kill processes that something has to reap.
       options: --privileged --init --shm-size 2g
     strategy:
@@ -41,7 +41,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - run: rustup component add clippy rustfmt
       - uses: Swatinem/rust-cache@v2
         if: github.event_name != 'schedule'
@@ -55,7 +55,7 @@ jobs:
     if: github.event_name == 'schedule'
     runs-on: ubuntu-24.04
     timeout-minutes: 20
-    container: rust:1.95.0-bookworm
+    container: rust:1.100.1-bookworm
     steps:
       - uses: actions/checkout@v5
         with:

@@ -4,8 +4,7 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use argon2::password_hash::{PasswordHasher, SaltString};
-use argon2::{Algorithm, Argon2, Params, Version};
+use argon2::{Algorithm, Argon2, Params, PasswordHasher, Version};
 use serde_json::json;
 use tokio::net::TcpSocket;
 use tokio::task::JoinSet;
@@ -69,8 +68,7 @@ pub async fn measure_sign_ins(folder: &Path) -> Result<(), BoxError> {
 fn hash() -> Result<(), BoxError> {
     let params = Params::new(19 * 1024, 2, 1, None).map_err(|error| error.to_string())?;
     let argon = Argon2::new(Algorithm::Argon2id, Version::V0x13, params);
-    let salt = SaltString::from_b64("c29tZSBzYWx0").map_err(|error| error.to_string())?;
-    let hash = argon.hash_password(PASSWORD.as_bytes(), &salt);
+    let hash = argon.hash_password_with_salt(PASSWORD.as_bytes(), b"some salt");
     hash.map_err(|error| error.to_string())?;
     Ok(())
 }
@@ -111,7 +109,7 @@ pub async fn measure_wrong_passwords(folder: &Path) -> Result<(), BoxError> {
 async fn guess_passwords(node: SocketAddr, target: Target, first: u32) {
     let mut ticks = tokio::time::interval(Duration::from_secs(60) / WRONG_PER_MINUTE);
     let mut guesses = JoinSet::new();
-    for number in first.. {
+    for number in first..=u32::MAX {
         ticks.tick().await;
         while guesses.try_join_next().is_some() {}
         guesses.spawn(async move {

@@ -14,6 +14,7 @@ use std::sync::{Arc, Mutex, OnceLock};
 use chat_common::lock::lock;
 use chat_common::pem::PemFile;
 use chat_common::starttls::address_proof::{self, CHALLENGE_HEADER, PROOF_HEADER};
+use chat_common::tls_provider::tls_provider;
 use chat_common::{dial, starttls, token_chat};
 use futures_util::stream::{SplitSink, SplitStream};
 use futures_util::{SinkExt, StreamExt};
@@ -288,7 +289,7 @@ fn tls_config() -> io::Result<ClientConfig> {
             );
         }
     }
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = tls_provider();
     let config = ClientConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
         .map_err(io::Error::other)?;

@@ -2,11 +2,13 @@
 //! `$SSL_CERT_DIR`. Elsewhere these variables replace the system's, so a private authority would end all other trust.
 
 use std::path::Path;
-use std::sync::{Arc, LazyLock};
+use std::sync::LazyLock;
 
 use rustls::pki_types::CertificateDer;
 use rustls::{ClientConfig, RootCertStore};
 use rustls_native_certs::{load_certs_from_paths, load_native_certs};
+
+use crate::tls_provider::tls_provider;
 
 /// Where macOS has its authorities as a file.
 const SYSTEM_FILE: &str = "/etc/ssl/cert.pem";
@@ -36,7 +38,7 @@ pub fn certificates() -> &'static [CertificateDer<'static>] {
 pub fn client_config() -> ClientConfig {
     let mut roots = RootCertStore::empty();
     roots.add_parsable_certificates(certificates().iter().cloned());
-    ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
+    ClientConfig::builder_with_provider(tls_provider())
         .with_safe_default_protocol_versions()
         .expect("ring supports the default versions of TLS")
         .with_root_certificates(roots)

@@ -23,4 +23,5 @@ pub mod starttls;
 pub mod text_file;
 pub mod ticks;
 pub mod timers;
+pub mod tls_provider;
 pub mod token_chat;

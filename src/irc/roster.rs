@@ -21,7 +21,7 @@ struct Table {
     entries: Vec<(UserInfo, u32)>,
     free: Vec<u32>,
     /// A person has several entries while some connections do not know of a new name or away state yet.
-    by_uid: HashMap<Uid, SmallVec<[u32; 2]>>,
+    by_uid: HashMap<Uid, SmallVec<u32, 2>>,
 }
 
 #[derive(Debug)]

@@ -82,8 +82,14 @@ text_id!(
     Uid,
     |text| {
         let ok = (4..=32).contains(&text.len())
-            && text.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit());
-        if ok { Ok(()) } else { Err(Refusal::field("uid", "is not a user's id")) }
+            && text
+                .bytes()
+                .all(|b| b.is_ascii_lowercase() || b.is_ascii_digit());
+        if ok {
+            Ok(())
+        } else {
+            Err(Refusal::field("uid", "is not a user's id"))
+        }
     }
 );
 
@@ -110,7 +116,11 @@ text_id!(
     Origin,
     |text| {
         let ok = (1..=64).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_graphic());
-        if ok { Ok(()) } else { Err(Refusal::field("origin", "is not an origin")) }
+        if ok {
+            Ok(())
+        } else {
+            Err(Refusal::field("origin", "is not an origin"))
+        }
     }
 );
 
@@ -121,7 +131,14 @@ text_id!(
     |text| {
         let parts = text.split_once('.');
         let ok = parts.is_some_and(|(u, n)| Uid::parse(u).is_ok() && Nonce::parse(n).is_ok());
-        if ok { Ok(()) } else { Err(Refusal::new(ErrorCode::NoSuchMessage, "no message has that id")) }
+        if ok {
+            Ok(())
+        } else {
+            Err(Refusal::new(
+                ErrorCode::NoSuchMessage,
+                "no message has that id",
+            ))
+        }
     }
 );
 

@@ -15,9 +15,10 @@ use std::{fmt, io};
 
 use chat_common::lock::lock;
 use chat_common::pem::PemFile;
+use chat_common::tls_provider::tls_provider;
 use chat_gateway::Certificate;
 use rustls::ServerConfig;
-use rustls::crypto::{CryptoProvider, ring};
+use rustls::crypto::CryptoProvider;
 use rustls::pki_types::PrivateKeyDer;
 use rustls::server::{ClientHello, ResolvesServerCert};
 use rustls::sign::{CertifiedKey, SigningKey};
@@ -204,7 +205,7 @@ impl fmt::Debug for Tls {
 }
 
 fn server_config(resolver: Arc<dyn ResolvesServerCert>, protocol: &[u8]) -> Arc<ServerConfig> {
-    let mut config = ServerConfig::builder_with_provider(Arc::new(ring::default_provider()))
+    let mut config = ServerConfig::builder_with_provider(tls_provider())
         .with_safe_default_protocol_versions()
         .expect("the library's own provider has its default versions")
         .with_no_client_auth()

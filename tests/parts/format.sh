@@ -14,7 +14,7 @@ shellcheck --shell=bash --exclude=SC2034,SC2154 test .ci/run tests/parts/*.sh te
 typed_files=(bench/compare)
 # The types of this client come from a library that only `./test mcp` installs.
 files=("${typed_files[@]}" tests/releases/maker tests/e2e/ready-made/mcp_client.py)
-python_packages python ruff==0.17.8 mypy==2.5.0
+python_packages python ruff==0.17.9 mypy==2.5.0
 step "Python: lints, format and types"
 "$target/python/bin/ruff" check --no-cache "${files[@]}"
 "$target/python/bin/ruff" format --check --no-cache "${files[@]}"

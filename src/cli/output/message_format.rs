@@ -6,7 +6,7 @@ use std::fmt::Write;
 use chat_protocol::server::Message;
 use chat_protocol::text::{clean, clean_to_edit};
 use chat_protocol::{ServerFrame, outgoing_text};
-use jiff::Zoned;
+use jiff::ZonedDateTime;
 use jiff::civil::Date;
 
 /// The indent of all lines of a message after its first. Without the indent, a line of a message could look like
@@ -33,7 +33,7 @@ impl Transcript {
 
     /// Returns a line such as `12:04 alice: hello`. The date comes before the time if the message is not from today, or
     /// not from the same day as the previous message.
-    pub(crate) fn format_message(&mut self, message: &Message, now: &Zoned) -> String {
+    pub(crate) fn format_message(&mut self, message: &Message, now: &ZonedDateTime) -> String {
         let time = self.format_time(message, now);
         let indented = |text: &str| clean_to_edit(text).replace('\n', &format!("\n{INDENT}"));
         let text = match message.text.as_deref() {
@@ -50,7 +50,7 @@ impl Transcript {
         format!("{time} {from}:{text}{edited}{late}\n")
     }
 
-    fn format_time(&mut self, message: &Message, now: &Zoned) -> String {
+    fn format_time(&mut self, message: &Message, now: &ZonedDateTime) -> String {
         let Some(moment) = message.ts.in_zone(now.time_zone()) else {
             return "--:--".to_owned();
         };
@@ -104,7 +104,7 @@ mod tests {
         .unwrap()
     }
 
-    fn at(text: &str) -> Zoned {
+    fn at(text: &str) -> ZonedDateTime {
         text.parse().unwrap()
     }
 

@@ -8,7 +8,7 @@ use std::os::fd::FromRawFd;
 
 use chat_common::output::{self, Stream};
 use chat_protocol::bridge::entrances::EntranceKind;
-use nix::fcntl::{FcntlArg, fcntl};
+use nix::libc::{F_GETFD, fcntl};
 use serde::Serialize;
 
 use super::exit_error::{ExitError, failure, usage_error};
@@ -63,7 +63,8 @@ impl Ready {
             Some(1) => Ok(ReadyNotifier::Stdout),
             Some(2) => Ok(ReadyNotifier::Stderr),
             Some(number) => {
-                if fcntl(number.cast_signed(), FcntlArg::F_GETFD).is_err() {
+                // SAFETY: the call only reads the descriptor's flags, and fails for a number that is not open.
+                if unsafe { fcntl(number.cast_signed(), F_GETFD) } == -1 {
                     return Err(usage_error(format!(
                         "--ready-fd {number}: no such file descriptor is open"
                     )));

@@ -91,7 +91,7 @@ impl Listing {
         let day = message.ts.in_zone(&zone).map(|moment| moment.date());
         let known = self
             .day
-            .unwrap_or_else(|| Timestamp::now().to_zoned(zone.clone()).date());
+            .unwrap_or_else(|| Timestamp::now().to_zoned_datetime(zone.clone()).date());
         self.day = day;
         message.ts.format(
             &zone,

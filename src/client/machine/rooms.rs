@@ -265,7 +265,7 @@ impl Rooms {
     pub(super) fn next_due_ms(&self, now_ms: u64) -> Option<u64> {
         let due = |(room, state): (&String, &RoomState)| match state.sync_state {
             SyncState::Due(at) => {
-                Some(at).filter(|_| at > now_ms && !self.pending_leaves.contains(room))
+                (at > now_ms && !self.pending_leaves.contains(room)).then_some(at)
             }
             SyncState::Requested | SyncState::Live => None,
         };

@@ -65,7 +65,7 @@ impl Proxy {
         let origin = origin.map_err(|error| error.to_string())?;
         let except = |hosts: &str| {
             let rules = Matcher::builder().all(value.trim()).no(hosts);
-            rules.build().intercept(&origin)
+            rules.build_lossy().intercept(&origin)
         };
         let exceptions = either_case("NO_PROXY").unwrap_or_default();
         let proxy = except("").map(Proxy);

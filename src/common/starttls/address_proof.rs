@@ -76,7 +76,7 @@ mod tests {
     #[test]
     fn a_proof_names_the_same_keys_as_tls() {
         let proof = prove(&secret(b'n').replacing(secret(b'o')), CHALLENGE);
-        let keys = [b'n', b'o'].map(|letter| cluster_fingerprint(&secret(letter)).unwrap());
+        let keys = b"no".map(|letter| cluster_fingerprint(&secret(letter)).unwrap());
         assert_eq!(verify(&proof, CHALLENGE).unwrap(), keys);
     }
 

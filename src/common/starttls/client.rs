@@ -5,7 +5,6 @@ use std::sync::{Arc, LazyLock};
 
 use rustls::ClientConfig;
 use rustls::client::Resumption;
-use rustls::crypto::ring;
 use rustls::pki_types::ServerName;
 use rustls::version::TLS13;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, BufReader};
@@ -15,6 +14,7 @@ use tokio_rustls::client::TlsStream;
 
 use super::key::{CERTIFICATE_NAME, fingerprint, former_fingerprint};
 use super::verifier::KeyVerifier;
+use crate::tls_provider::tls_provider;
 
 /// Maximum bytes of the greeting. The current greeting has about 500 bytes.
 const GREETING_BYTES_MAX: usize = 4096;
@@ -23,7 +23,7 @@ const GREETING_BYTES_MAX: usize = 4096;
 const READ_BUFFER_BYTES: usize = 64 * 1024;
 
 static CONFIG: LazyLock<Arc<ClientConfig>> = LazyLock::new(|| {
-    let mut config = ClientConfig::builder_with_provider(ring::default_provider().into())
+    let mut config = ClientConfig::builder_with_provider(tls_provider())
         .with_protocol_versions(&[&TLS13])
         .expect("the library supports TLS 1.3")
         .dangerous()

@@ -11,6 +11,7 @@ use rustls::{Error, ServerConfig};
 use x509_parser::prelude::{FromDer, X509Certificate};
 
 use super::verifier::public_key;
+use crate::tls_provider::tls_provider;
 
 /// The name in the certificate. Clients ignore the name, because they check the key.
 pub const CERTIFICATE_NAME: &str = "chat";
@@ -46,7 +47,7 @@ impl ClusterKey {
     pub fn new(secret: &Secret) -> Result<ClusterKey, KeyCreationError> {
         let (key, chain) = certify(secret)?;
         let fingerprint = fingerprint(&chain[0])?;
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = tls_provider();
         let mut server = ServerConfig::builder_with_provider(provider)
             .with_protocol_versions(&[&TLS13])?
             .with_no_client_auth()

@@ -1,7 +1,7 @@
 //! Checks the other side of a TLS handshake by its public key alone, on the client port and between nodes.
 
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::crypto::{ring, verify_tls13_signature};
+use rustls::crypto::verify_tls13_signature;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
@@ -9,6 +9,8 @@ use rustls::{
     CertificateError, DigitallySignedStruct, DistinguishedName, Error, PeerIncompatible,
     SignatureScheme,
 };
+
+use crate::tls_provider::tls_provider;
 
 /// The public keys to accept. In each case, the other side must prove that it has the private key.
 #[derive(Debug)]
@@ -60,7 +62,7 @@ macro_rules! signatures_of_tls13 {
             certificate: &CertificateDer<'_>,
             signature: &DigitallySignedStruct,
         ) -> Result<HandshakeSignatureValid, Error> {
-            let algorithms = &ring::default_provider().signature_verification_algorithms;
+            let algorithms = &tls_provider().signature_verification_algorithms;
             verify_tls13_signature(message, certificate, signature, algorithms)
         }
 

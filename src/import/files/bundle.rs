@@ -248,9 +248,7 @@ impl Bundle {
         let mut names = Vec::new();
         for at in 0..zip.len() {
             let entry = zip.by_index_raw(at).map_err(failed)?;
-            // Some programs write names in UTF-8 without setting the flag that says so.
-            let name = str::from_utf8(entry.name_raw()).unwrap_or(entry.name());
-            names.push(inner_name(name.as_bytes()));
+            names.push(inner_name(entry.name().map_err(failed)?.as_bytes()));
         }
         Ok(Bundle::new(path, Content::Zip(zip), names, Vec::new()))
     }

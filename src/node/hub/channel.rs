@@ -82,7 +82,7 @@ pub struct Channel {
     pub key: ChannelKey,
     ring: Mutex<Ring>,
     /// The first subscriber is stored inline, because every online user has a channel, and most have one device.
-    subscribers: Mutex<SmallVec<[Subscriber; 1]>>,
+    subscribers: Mutex<SmallVec<Subscriber, 1>>,
 }
 
 /// One connection that reads the channel. It belongs to a client, or to a web bridge.
@@ -98,7 +98,7 @@ struct Subscriber {
 pub struct Signal {
     /// Each subscription is in this queue at most once. A short queue is stored inline, because an idle connection is
     /// not in the processor's cache, and each further allocation would cost every delivery a cache miss.
-    ready: Mutex<SmallVec<[SubscriptionId; 2]>>,
+    ready: Mutex<SmallVec<SubscriptionId, 2>>,
     pub(crate) task: AtomicWaker,
 }
 

@@ -64,7 +64,7 @@ pub struct Subscriptions {
 /// saves their deliveries a cache miss.
 #[derive(Debug, Default)]
 struct SubscriptionsById {
-    slots: SmallVec<[Option<Subscription>; 2]>,
+    slots: SmallVec<Option<Subscription>, 2>,
     free: Vec<SubscriptionId>,
 }
 

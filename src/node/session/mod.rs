@@ -127,7 +127,7 @@ pub struct User {
     device: DeviceRecord,
     pub rights: Rights,
     /// The channels of the rooms that the session is in.
-    rooms: Mutex<SmallVec<[ChannelKey; 1]>>,
+    rooms: Mutex<SmallVec<ChannelKey, 1>>,
     /// Guests who now use another account, and about whom the node has already told the client.
     known_former_users: Mutex<Vec<Uid>>,
     /// The rooms that this session has left last.

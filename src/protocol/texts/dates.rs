@@ -5,7 +5,7 @@
 
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
-use jiff::{Timestamp, Zoned};
+use jiff::{Timestamp, ZonedDateTime};
 
 use crate::time::Ts;
 
@@ -73,7 +73,7 @@ fn whole_day<'a>(piece: &'a str, zone: &TimeZone, now: Ts) -> Option<(String, &'
     let date = parse_day(&day.to_lowercase(), zone, now)?;
     let start = |date: Date| {
         Some(
-            date.to_zoned(zone.clone())
+            date.to_zoned_datetime(zone.clone())
                 .ok()?
                 .timestamp()
                 .as_microsecond(),
@@ -209,11 +209,11 @@ pub(super) fn parse_day(day: &str, zone: &TimeZone, now: Ts) -> Option<Date> {
 
 impl Ts {
     /// Returns the time as a clock in `zone` shows it, or `None` if it is outside the years that a calendar has.
-    pub fn in_zone(self, zone: &TimeZone) -> Option<Zoned> {
+    pub fn in_zone(self, zone: &TimeZone) -> Option<ZonedDateTime> {
         Some(
             Timestamp::from_microsecond(self.0)
                 .ok()?
-                .to_zoned(zone.clone()),
+                .to_zoned_datetime(zone.clone()),
         )
     }
 

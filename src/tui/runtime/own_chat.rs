@@ -58,7 +58,7 @@ impl Runtime {
             let kept = (self.config.keep_session)(session);
             self.report_save_error("the session's token", kept);
             if !(self.config.monitor && session.guest) {
-                self.change_account(Some(&session.uid).filter(|_| !session.guest));
+                self.change_account((!session.guest).then_some(&session.uid));
             }
             let has_copy = self.state.offline.copy.stamp.is_some();
             if self.config.monitor && session.guest && has_copy {

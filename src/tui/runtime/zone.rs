@@ -109,7 +109,7 @@ mod tests {
             was_checked: false,
             last_stamp: None,
         };
-        let hour = |zone: TimeZone| jiff::Timestamp::UNIX_EPOCH.to_zoned(zone).hour();
+        let hour = |zone: TimeZone| jiff::Timestamp::UNIX_EPOCH.to_zoned_datetime(zone).hour();
         for east in [1, 9] {
             // Replace the file, as the system does.
             let new = folder.path().join("new");

@@ -198,7 +198,7 @@ fn has_name(certificate: &X509Certificate<'_>, host: &str) -> bool {
 /// Returns the host name, if the connection is an authority's check.
 fn checked_host(hello: &ClientHello<'_>) -> Option<String> {
     let is_check = hello.alpn()?.eq([CHALLENGE_PROTOCOL]);
-    Some(hello.server_name()?.to_ascii_lowercase()).filter(|_| is_check)
+    is_check.then_some(hello.server_name()?.to_ascii_lowercase())
 }
 
 fn challenge_answer(host: String, digest: &[u8; 32]) -> Result<Arc<ServerConfig>, BoxError> {

@@ -5,6 +5,7 @@ use std::time::{Duration, SystemTime};
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use chat_common::tls_provider::tls_provider;
 use chat_node::{Node, Tuning};
 use chat_protocol::{Origin, RoomKey};
 use ring::hmac;
@@ -403,7 +404,10 @@ fn acceptor(space: &Workspace, trust: bool) -> tokio_rustls::TlsAcceptor {
         std::fs::write(space.path("roots.pem"), made.cert.pem()).unwrap();
     }
     let key = rustls::pki_types::PrivateKeyDer::Pkcs8(made.signing_key.serialize_der().into());
-    let config = rustls::ServerConfig::builder().with_no_client_auth();
+    let config = rustls::ServerConfig::builder_with_provider(tls_provider())
+        .with_safe_default_protocol_versions()
+        .unwrap()
+        .with_no_client_auth();
     let config = config.with_single_cert(vec![made.cert.der().clone()], key);
     tokio_rustls::TlsAcceptor::from(std::sync::Arc::new(config.unwrap()))
 }

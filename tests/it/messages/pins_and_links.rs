@@ -2,8 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::support::people::{accepted, names, ranked, room_with};
-use crate::support::unread::reply;
+use crate::support::people::{accepted, ranked, room_with};
 use crate::support::{Client, TestNode, texts};
 
 async fn pin(client: &mut Client, room: &str, message: &Value) {

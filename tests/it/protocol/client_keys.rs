@@ -58,7 +58,7 @@ async fn a_program_remembers_the_key_and_refuses_another_one_or_none() {
     send(&space, &relay, "between us").await.assert_success();
     assert!(relay.has_read("\u{16}\u{3}") && !relay.has_read("between us"));
     let file = space.path(".local/state/chat/known_keys");
-    let [known, foreign] = [b's', b'x'].map(|secret| key(secret).fingerprint);
+    let [known, foreign] = b"sx".map(|secret| key(secret).fingerprint);
     let text = std::fs::read_to_string(&file).unwrap();
     assert!(
         text.starts_with(&format!("{known} {}", relay.address)),

@@ -121,7 +121,7 @@ pub async fn go_away(client: &mut Client) {
 /// Returns quiet hours in UTC that begin this many hours from now, and last for three.
 pub fn hours_from_now(hours: i8) -> Value {
     let hour = jiff::Timestamp::now()
-        .to_zoned(jiff::tz::TimeZone::UTC)
+        .to_zoned_datetime(jiff::tz::TimeZone::UTC)
         .hour()
         + hours
         + 24;

@@ -1,10 +1,10 @@
 //! The replies of a thread.
 
-use serde_json::{Value, json};
+use serde_json::json;
 
-use crate::support::people::{accepted, names, ranked, room_with};
+use crate::support::people::{accepted, names};
 use crate::support::unread::reply;
-use crate::support::{Client, TestNode, texts};
+use crate::support::{TestNode, texts};
 
 #[tokio::test]
 async fn a_thread_has_the_replies_of_its_own_room_that_are_not_deleted() {

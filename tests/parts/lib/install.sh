@@ -44,7 +44,7 @@ need() {
 need_root() { [ "$(id -u)" = 0 ] || fail "this part needs root, to create network namespaces and disks"; }
 
 npm_packages() {
-  { is_installed node && is_installed npm; } || fail "the tests need Node.js 20.19 or later, with npm"
+  { is_installed node && is_installed npm; } || fail "the tests need Node.js 26 or later, with npm"
   ! grep -q '"resolved"' web/package-lock.json || fail "web/package-lock.json has download addresses; run npm install in web/"
   # .installed-lock.json tells from which lock file the packages were installed.
   ! cmp -s web/package-lock.json web/node_modules/.installed-lock.json || return 0

@@ -13,7 +13,7 @@ use chat_protocol::cluster_secret::Secret;
 use chat_protocol::files::ByteSize;
 use chat_protocol::health::{Alarm, AlarmKind};
 use jiff::civil::Time;
-use jiff::{Timestamp, ToSpan, Zoned};
+use jiff::{Timestamp, ToSpan, ZonedDateTime};
 use tokio::time::sleep;
 
 use super::pruning::{self, Made};
@@ -113,7 +113,7 @@ impl Job {
         space: chat_node::Space,
         why_behind: impl FnOnce() -> Option<String>,
     ) -> Result<(), Failure> {
-        let now = Zoned::now();
+        let now = ZonedDateTime::now();
         let mut made = read_list(&self.data);
         let now_s = now.timestamp().as_second();
         let night_s = last_night(&now, self.schedule.at).as_second();
@@ -381,12 +381,12 @@ fn draft_of(file: &Path) -> PathBuf {
 }
 
 /// Returns when the clock last showed `at`. On the day of a change to summer time, that may be an hour later.
-fn last_night(now: &Zoned, at: Time) -> Timestamp {
+fn last_night(now: &ZonedDateTime, at: Time) -> Timestamp {
     let on = |days_ago: i32| {
         let day = now.date().checked_sub(days_ago.days()).ok()?;
         Some(
             day.to_datetime(at)
-                .to_zoned(now.time_zone().clone())
+                .to_zoned_datetime(now.time_zone().clone())
                 .ok()?
                 .timestamp(),
         )
@@ -409,7 +409,10 @@ mod tests {
             ("2026-01-10T01:30:00Z", "2026-01-10T01:30:00Z"),
             ("2026-03-29T12:00:00Z", "2026-03-29T01:30:00Z"),
         ] {
-            let now = now.parse::<Timestamp>().unwrap().to_zoned(zone.clone());
+            let now = now
+                .parse::<Timestamp>()
+                .unwrap()
+                .to_zoned_datetime(zone.clone());
             assert_eq!(
                 last_night(&now, Time::constant(2, 30, 0, 0)).to_string(),
                 night

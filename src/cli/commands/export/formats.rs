@@ -96,7 +96,7 @@ impl<W: Write> ExportWriter<W> {
             return self.output.write_all(frame_line(&frame).as_bytes());
         }
         let moment = Timestamp::from_microsecond(message.ts.0).unwrap_or_default();
-        let moment = moment.to_zoned(self.zone.clone());
+        let moment = moment.to_zoned_datetime(self.zone.clone());
         if self.day.replace(moment.date()) != Some(moment.date()) {
             let day = moment.strftime("%A, %Y-%m-%d");
             match self.format {

@@ -347,7 +347,7 @@ impl Handover {
                 .then(|| "an earlier link works too, until one is used".to_owned()),
         );
         // The operator has no use for a link that its owner has.
-        self.ticket = Some(ticket).filter(|_| !self.is_mailed || args.links);
+        self.ticket = (!self.is_mailed || args.links).then_some(ticket);
         self.note = notes.join(", ");
         Ok(!has_failed)
     }

@@ -334,7 +334,7 @@ impl TailPrinter {
                 if let Some(zone) = self.local_zone.take_change() {
                     self.zone = zone;
                 }
-                let now = Timestamp::now().to_zoned(self.zone.clone());
+                let now = Timestamp::now().to_zoned_datetime(self.zone.clone());
                 let lines = messages.iter();
                 lines
                     .map(|message| {

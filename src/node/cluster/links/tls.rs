@@ -5,8 +5,8 @@
 use std::sync::Arc;
 
 use chat_common::starttls::{CERTIFICATE_NAME, KeyVerifier, key_pair, public_key};
+use chat_common::tls_provider::tls_provider;
 use chat_protocol::cluster_secret::Secret;
-use rustls::crypto::ring;
 use rustls::pki_types::ServerName;
 use rustls::version::TLS13;
 use rustls::{ClientConfig, Error, ServerConfig};
@@ -38,7 +38,7 @@ impl PeerTls {
         let params = rcgen::CertificateParams::new([CERTIFICATE_NAME.to_owned()])?;
         let certificate = params.self_signed(&pair)?.der().clone();
 
-        let provider = Arc::new(ring::default_provider());
+        let provider = tls_provider();
         let verifier = Arc::new(KeyVerifier::Only(public_key(&certificate)?));
         let chain = vec![certificate];
         let mut server = ServerConfig::builder_with_provider(provider.clone())
@@ -113,7 +113,7 @@ mod tests {
         let params = rcgen::CertificateParams::new([CERTIFICATE_NAME.to_owned()]).unwrap();
         let chain = vec![params.self_signed(&pair).unwrap().der().clone()];
         let builder = |verifier: Arc<KeyVerifier>| {
-            ClientConfig::builder_with_provider(Arc::new(ring::default_provider()))
+            ClientConfig::builder_with_provider(tls_provider())
                 .with_protocol_versions(&[&TLS13])
                 .unwrap()
                 .dangerous()
@@ -135,9 +135,9 @@ mod tests {
         let params = rcgen::CertificateParams::new([CERTIFICATE_NAME.to_owned()]).unwrap();
         let certificate = params.self_signed(&pair).unwrap().der().clone();
         let (other, _) = key_pair(&secret('b').peer_seed()).unwrap();
-        let other = ring::sign::any_eddsa_type(&other).unwrap();
+        let other = rustls::crypto::ring::sign::any_eddsa_type(&other).unwrap();
         let resolver = rustls::sign::CertifiedKey::new(vec![certificate], other);
-        let thief = ServerConfig::builder_with_provider(Arc::new(ring::default_provider()))
+        let thief = ServerConfig::builder_with_provider(tls_provider())
             .with_protocol_versions(&[&TLS13])
             .unwrap()
             .with_client_cert_verifier(Arc::new(verifier))

@@ -134,7 +134,7 @@ pub async fn keep_saved(
     let mut unsaved = false;
     let mut warned = false;
     let mut last_call =
-        Some(Instant::now() + FORGOTTEN_DIALED_FOR).filter(|_| !saved.forgotten.is_empty());
+        (!saved.forgotten.is_empty()).then(|| Instant::now() + FORGOTTEN_DIALED_FOR);
     loop {
         tokio::select! {
             () = stop.cancelled() => return,

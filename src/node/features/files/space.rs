@@ -19,7 +19,7 @@ impl Files {
         let add = |reserved: u64| reserved.checked_add(bytes).filter(|sum| *sum < available);
         if self
             .reserved_bytes
-            .fetch_update(Relaxed, Relaxed, add)
+            .try_update(Relaxed, Relaxed, add)
             .is_err()
         {
             let message = "the node's disk is too full for this file; messages still work";

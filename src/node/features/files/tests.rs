@@ -35,7 +35,7 @@ async fn start() -> (Node, Arc<Files>, tempfile::TempDir) {
         rate: 0,
     };
     let node = Node::start(config).await.unwrap();
-    let files = Arc::clone(&node.shared().files());
+    let files = Arc::clone(node.shared().files());
     (node, files, folder)
 }
 

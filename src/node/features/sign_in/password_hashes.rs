@@ -5,7 +5,8 @@ use std::net::IpAddr;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use argon2::password_hash::{self, Output, PasswordHash as ParsedHash, Salt, SaltString};
+use argon2::password_hash;
+use argon2::password_hash::phc::{Output, PasswordHash as ParsedHash, Salt};
 use argon2::{Algorithm, Argon2, Block, Params, Version};
 use chat_common::listen::{CountedConnection, Counts};
 use chat_protocol::fact::PasswordHash;
@@ -170,13 +171,13 @@ impl Memory {
     fn hash(&mut self, password: &Password) -> Result<PasswordHash, Refusal> {
         let mut random = [0; 16];
         getrandom::fill(&mut random).map_err(|_| failed())?;
-        let salt = SaltString::encode_b64(&random).map_err(|_| failed())?;
+        let salt = Salt::new(&random).map_err(|_| failed())?;
         let params = Params::new(MEMORY_KIB, PASSES, 1, None).map_err(|_| failed())?;
         let mut hash = ParsedHash {
             algorithm: Algorithm::Argon2id.ident(),
             version: Some(Version::V0x13.into()),
             params: (&params).try_into().map_err(|_| failed())?,
-            salt: Some(salt.as_salt()),
+            salt: Some(salt),
             hash: None,
         };
         hash.hash = Some(self.output(&hash, password).map_err(|_| failed())?);
@@ -208,21 +209,22 @@ impl Memory {
     fn output(&mut self, like: &ParsedHash, password: &Password) -> password_hash::Result<Output> {
         let params = Params::try_from(like)?;
         let version = like.version.map(Version::try_from).transpose()?;
-        let mut salt = [0; Salt::MAX_LENGTH];
-        let encoded = like.salt.ok_or(password_hash::Error::PhcStringField)?;
-        let salt = encoded.decode_b64(&mut salt)?;
+        let salt = like.salt.ok_or(password_hash::Error::SaltInvalid)?;
         let length = params.output_len().unwrap_or(Params::DEFAULT_OUTPUT_LEN);
         if self.0.len() < params.block_count() {
             self.0 = Vec::with_capacity(RESERVED_KIB);
             self.0.resize(params.block_count(), Block::default());
         }
-        let algorithm = Algorithm::try_from(like.algorithm)?;
+        let algorithm = Algorithm::try_from(like.algorithm.as_str())?;
         let argon2 = Argon2::new(algorithm, version.unwrap_or_default(), params);
-        Output::init_with(length, |output| {
-            let password = password.as_bytes();
-            let memory = &mut self.0;
-            Ok(argon2.hash_password_into_with_memory(password, salt, output, memory)?)
-        })
+        let mut output = vec![0; length];
+        argon2.hash_password_into_with_memory(
+            password.as_bytes(),
+            &salt,
+            &mut output,
+            &mut self.0,
+        )?;
+        Ok(Output::new(&output)?)
     }
 }
 
@@ -283,9 +285,10 @@ mod tests {
             Ok(())
         );
 
-        let salt = SaltString::encode_b64(b"sixteen bytes ok").unwrap();
         let small = Argon2::from(Params::new(64, 3, 2, Some(24)).unwrap());
-        let theirs = small.hash_password(b"tea at four", &salt).unwrap();
+        let theirs = small
+            .hash_password_with_salt(b"tea at four", b"sixteen bytes ok")
+            .unwrap();
         let hashes = vec![
             PasswordHash(String::new()),
             PasswordHash(theirs.to_string()),

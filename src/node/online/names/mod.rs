@@ -59,7 +59,7 @@ const NUMBERS_TRIED: u32 = 98;
 #[derive(Debug, Default)]
 pub struct Names {
     users: HashMap<Uid, KnownUser>,
-    by_key: HashMap<NameKey, SmallVec<[Uid; 1]>>,
+    by_key: HashMap<NameKey, SmallVec<Uid, 1>>,
     /// The reserved names and the members who have them. A member's former name is also reserved, for 90 days.
     reserved: HashMap<NameKey, Uid>,
     members: HashMap<Uid, UserName>,

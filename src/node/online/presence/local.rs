@@ -18,7 +18,7 @@ pub(super) struct LocalSessions {
 #[derive(Debug)]
 struct LocalSession {
     uid: Uid,
-    rooms: SmallVec<[RoomName; 1]>,
+    rooms: SmallVec<RoomName, 1>,
 }
 
 #[derive(Debug, Default)]

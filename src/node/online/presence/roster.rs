@@ -37,7 +37,7 @@ pub(super) struct Roster {
     users: HashMap<Uid, OnlineUser>,
     rooms: HashMap<RoomName, RoomUsers>,
     /// The online users by name. Several users share a name only briefly, until the conflict is resolved by renaming.
-    name_holders: HashMap<NameKey, SmallVec<[Uid; 1]>>,
+    name_holders: HashMap<NameKey, SmallVec<Uid, 1>>,
     /// The names that are shared by two or more online users.
     conflicting_names: BTreeSet<NameKey>,
     /// Large rooms with presence changes that wait for the next batch.

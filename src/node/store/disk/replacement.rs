@@ -177,7 +177,7 @@ fn move_in(folder: &Path) -> io::Result<Option<PathBuf>> {
 }
 
 fn unused_name(folder: &Path) -> PathBuf {
-    let date = jiff::Zoned::now().strftime("%Y-%m-%d-%H%M%S");
+    let date = jiff::ZonedDateTime::now().strftime("%Y-%m-%d-%H%M%S");
     let mut path = folder.join(format!("{SET_ASIDE}-{date}"));
     while path.exists() {
         path.as_mut_os_string().push("+");

@@ -395,10 +395,12 @@ fn parse_time(text: &str, before: bool) -> Option<Ts> {
     }
     let at = match (text.parse::<jiff::Timestamp>(), text.parse::<Date>()) {
         (Ok(at), _) => at,
-        (Err(_), Ok(day)) if !text.contains(':') => day.to_zoned(TimeZone::UTC).ok()?.timestamp(),
+        (Err(_), Ok(day)) if !text.contains(':') => {
+            day.to_zoned_datetime(TimeZone::UTC).ok()?.timestamp()
+        }
         (Err(_), _) => {
             let at: DateTime = text.parse().ok()?;
-            at.to_zoned(TimeZone::UTC).ok()?.timestamp()
+            at.to_zoned_datetime(TimeZone::UTC).ok()?.timestamp()
         }
     };
     let at = Ts(at.as_microsecond());

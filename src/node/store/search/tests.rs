@@ -338,7 +338,7 @@ async fn search_pages_go_back_in_time_without_splitting_equal_timestamps() {
             Arc::new(Event {
                 origin: Origin::parse(&format!("m{n}-0000")).unwrap(),
                 seq: moment + 1,
-                ts: START + Duration::from_millis(moment as u64),
+                ts: START + Duration::from_millis(moment),
                 room: room("lobby"),
                 uid: uid(ALICE),
                 name: UserName::parse("alice").unwrap(),

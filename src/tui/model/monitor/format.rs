@@ -32,7 +32,10 @@ pub fn signed_micros(us: i64) -> String {
 /// Formats the time of day, to the second.
 pub fn clock(at: Ts, zone: &TimeZone) -> String {
     match jiff::Timestamp::from_microsecond(at.0) {
-        Ok(at) => at.to_zoned(zone.clone()).strftime("%H:%M:%S").to_string(),
+        Ok(at) => at
+            .to_zoned_datetime(zone.clone())
+            .strftime("%H:%M:%S")
+            .to_string(),
         Err(_) => "--:--:--".to_owned(),
     }
 }

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use chat_common::tls_provider::tls_provider;
 use rustls::{ClientConfig, RootCertStore};
 use serde_json::json;
 use tokio::net::TcpStream;
@@ -67,7 +68,7 @@ async fn sasl_over_tls_takes_a_password_and_the_nick_becomes_the_name() {
     let chat = chat_with_node(space, node, &options);
     let _phone = chat.member("alice").await;
     for protocols in [vec![], vec![b"irc".to_vec()]] {
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = tls_provider();
         let config =
             ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
         let mut config = config

@@ -10,7 +10,7 @@ async fn exported(chat: &Move) -> impl Fn(&str) -> Vec<Value> {
     let users: Vec<Value> = serde_json::from_reader(zip.by_name("users.json").unwrap()).unwrap();
     let files = Vec::from_iter((0..zip.len()).map(|at| {
         let file = zip.by_index(at).unwrap();
-        let name = file.name().to_owned();
+        let name = file.name().unwrap().into_owned();
         let text = std::io::read_to_string(file).unwrap();
         let named = |text: String, user: &Value| {
             text.replace(&user["id"].to_string(), &user["name"].to_string())

@@ -1,7 +1,6 @@
 //! Servers whose standard error nobody reads.
 
 use std::io::{PipeReader, PipeWriter, Write};
-use std::os::fd::AsRawFd;
 
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use serde_json::Value;
@@ -11,10 +10,9 @@ use crate::support::programs::{RunningProgram, Workspace};
 
 fn full_pipe() -> (PipeReader, PipeWriter) {
     let (reader, mut writer) = std::io::pipe().unwrap();
-    let number = writer.as_raw_fd();
-    fcntl(number, FcntlArg::F_SETFL(OFlag::O_NONBLOCK)).unwrap();
+    fcntl(&writer, FcntlArg::F_SETFL(OFlag::O_NONBLOCK)).unwrap();
     while writer.write(b"\n").is_ok() {}
-    fcntl(number, FcntlArg::F_SETFL(OFlag::empty())).unwrap();
+    fcntl(&writer, FcntlArg::F_SETFL(OFlag::empty())).unwrap();
     (reader, writer)
 }
 

@@ -40,7 +40,7 @@ async fn a_code_signs_in_one_other_device_and_wrong_codes_are_slow() {
     );
     let another = json!({"type": "ticket", "for": "device"});
     assert_eq!(phone.request(another).await["code"], "not_joined");
-    let typed = format!("{} {}", &code[..4].to_lowercase(), &code[4..]);
+    let typed = format!("{} {}", code[..4].to_lowercase(), &code[4..]);
     let session = phone.user_join(json!({"ticket": typed})).await;
     assert_eq!(session["uid"], laptop.uid());
 

@@ -8,6 +8,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use chat_common::tls_provider::tls_provider;
 use chat_web::{Bridge, Tls, Tuning};
 use futures_util::{SinkExt, StreamExt};
 use rcgen::{CertificateParams, KeyPair, date_time_ymd};
@@ -101,7 +102,7 @@ async fn connect_by(
 ) -> std::io::Result<TlsStream<TcpStream>> {
     let mut roots = RootCertStore::empty();
     roots.add(trusted.clone()).unwrap();
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = tls_provider();
     let config = ClientConfig::builder_with_provider(provider)
         .with_protocol_versions(versions)
         .unwrap()

@@ -411,7 +411,7 @@ impl Batch<'_> {
                     .iter()
                     .map(|member| self.shared.lock_people().names.holder(member).clone()),
             );
-            for uid in rooms::open_room_members(&self.shared, &room).await? {
+            for uid in rooms::open_room_members(self.shared, &room).await? {
                 if !staying.contains(&uid) {
                     self.run.report.removals.push(format!(
                         "{} from #{name}",

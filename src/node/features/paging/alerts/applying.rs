@@ -279,7 +279,7 @@ impl GroupOfApp<'_> {
                 if paging.may_acknowledge(&page).contains(&by) {
                     self.react(&by, id, ACKNOWLEDGED, true).await?;
                 } else {
-                    own_messages::react_as_chat(&self.shared, page.room, id, ACKNOWLEDGED, true)
+                    own_messages::react_as_chat(self.shared, page.room, id, ACKNOWLEDGED, true)
                         .await?;
                 }
             }

@@ -88,7 +88,7 @@ pub(crate) async fn set_external(
     let added = parse_rooms(add)?;
     let removed = parse_rooms(remove)?;
     let (_, _, before) = requests::find_member(shared, actor, &target.user())?;
-    check_external_possible(&shared)?;
+    check_external_possible(shared)?;
     let rooms = requests::find_external_rooms(shared, actor, &added).await?;
     let period =
         attempt.access_period(until.or(before.as_ref().and_then(|external| external.until)));

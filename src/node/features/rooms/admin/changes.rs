@@ -57,7 +57,7 @@ pub(crate) async fn create(attempt: &Attempt<'_>, room: RoomRef) -> Outcome {
     };
     create_room(shared, &name).await.map_err(Refusal::from)?;
     if let Some(uid) = actor.uid() {
-        add_to_rooms(&shared, uid, std::slice::from_ref(&name)).await;
+        add_to_rooms(shared, uid, std::slice::from_ref(&name)).await;
     }
     Ok(report(format!(
         "Created the room {}.",

@@ -112,7 +112,7 @@ pub(crate) async fn invite_external(
     let rooms = parse_rooms(typed)?;
     let until = attempt.last_day(until)?.filter(|last_day| last_day.0 > 0);
     attempt.require_secure()?;
-    people::check_external_possible(&shared)?;
+    people::check_external_possible(shared)?;
     if people::find_external_rooms(shared, actor, &rooms)
         .await?
         .is_empty()
