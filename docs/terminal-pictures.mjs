@@ -4,6 +4,7 @@
 import { writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import { lived_in_team } from "../tests/e2e/support/lived-in-team.mjs";
 import { program, root, start, until, workspace } from "../tests/e2e/support/programs.mjs";
@@ -16,8 +17,6 @@ const space = workspace();
 const tmux = terminals(space);
 const running = [];
 const endings = [];
-
-const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
 async function node(name, join = []) {
   const args = ["--name", name, "--listen", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--rate", "0"];

@@ -32,15 +32,11 @@ const EXEMPT = {
     "src/text/sanitize.ts",
     "src/text/trigger.ts",
   ],
-  "no-unused-expressions": ["src/machine/rooms/rooms.ts", "src/view/account/PasswordDialog.tsx"],
+  "no-unused-expressions": ["src/view/account/PasswordDialog.tsx"],
   "solid/components-return-once": ["src/view/messages/Markdown.tsx"],
-  "solid/no-destructure": ["src/view/messages/Markdown.tsx"],
   "solid/prefer-for": ["src/view/messages/CodeBlock.tsx", "src/view/messages/Markdown.tsx"],
   "solid/reactivity": [
     "src/view/App.tsx",
-    "src/view/account/CodeForm.tsx",
-    "src/view/account/NameDialog.tsx",
-    "src/view/account/codeDialogs.tsx",
     "src/view/composer/Completion.tsx",
     "src/view/messages/CodeBlock.tsx",
     "src/view/messages/FirstUnreadButton.tsx",
@@ -48,7 +44,6 @@ const EXEMPT = {
     "src/view/messages/MessageActions.tsx",
     "src/view/parts/accountParts.tsx",
     "src/view/people/PeopleField.tsx",
-    "src/view/people/PeoplePanel.tsx",
     "src/view/rooms/CloseRoomDialog.tsx",
     "src/view/rooms/CreateRoomDialog.tsx",
     "src/view/rooms/MemberQuestion.tsx",
@@ -74,11 +69,9 @@ export default {
   options: { denyWarnings: true },
   ignorePatterns: ["dist"],
   rules: {
-    ...solid.configs["flat/typescript"].rules,
+    ...solid.configs.typescript.rules,
     "import/no-cycle": "error",
     "import/no-self-import": "error",
-    // Solid's compiler assigns the variable in `ref={element}`, which this rule cannot see.
-    "no-unassigned-vars": "off",
   },
   overrides: [
     // Of the overrides that match a file, the last one counts.

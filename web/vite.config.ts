@@ -44,6 +44,8 @@ export default defineConfig(({ mode }) => ({
       { find: /^solid-js\/store$/, replacement: "solid-js/store/dist/store.js" },
     ],
     server: { deps: { inline: ["solid-js"] } },
+    // Modules read `localStorage` when they are loaded, and the one of Node.js warns that it has no file.
+    execArgv: ["--no-experimental-webstorage"],
     // Test files share their modules, which more than halves the time. A test must restore the globals that it replaces.
     isolate: false,
     // Some tests try thousands of cases; on a busy machine they take longer than the default of five seconds.

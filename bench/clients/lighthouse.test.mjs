@@ -1,14 +1,14 @@
 // Checks the web app's Lighthouse scores. Lighthouse loads it as an emulated phone.
 
 import assert from "node:assert/strict";
+import { createRequire } from "node:module";
 import { after, before, test } from "node:test";
-import { pathToFileURL } from "node:url";
 
 import { FULL_CHROMIUM, launch } from "../../tests/e2e/support/browser.mjs";
 import { slowdown } from "../../tests/e2e/support/machine-speed.mjs";
 import { lasting_address, root, start, workspace } from "../../tests/e2e/support/programs.mjs";
 
-const { default: lighthouse } = await import(pathToFileURL(`${root}/web/node_modules/lighthouse/core/index.js`));
+const { default: lighthouse } = createRequire(`${root}/web/package.json`)("lighthouse");
 
 /**
  * The test loads the web app up to this many times, because the performance score depends on the machine's load. The

@@ -70,8 +70,7 @@ async function download(page, name) {
 
 /** Holds back the page's requests that match, until the returned function is called. */
 async function hold(page, pattern) {
-  let release;
-  const allowed = new Promise((resolve) => (release = resolve));
+  const { promise: allowed, resolve: release } = Promise.withResolvers();
   await page.route(pattern, (route) => allowed.then(() => route.continue()).catch(() => {}));
   return release;
 }

@@ -119,8 +119,7 @@ test("Back and Forward of the browser go between the rooms, and add nothing to i
 test("text typed while the room switcher loads goes to the switcher, and not to the room", async () => {
   // The service worker would serve the switcher from its cache.
   const page = await join_as(on.browser, on.url, "gus", { serviceWorkers: "block" });
-  let let_through;
-  const waiting = new Promise((resolve) => (let_through = resolve));
+  const { promise: waiting, resolve: let_through } = Promise.withResolvers();
   await page.route(/\/assets\/Switcher-/, async (route) => {
     await waiting;
     await route.continue();

@@ -4,10 +4,10 @@
 // app must not need a browser.
 
 import { mkdirSync, readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
 import { chromium } from "playwright-core";
 
-const here = (path) => fileURLToPath(new URL(path, import.meta.url));
+const here = (path) => join(import.meta.dirname, path);
 const icon = readFileSync(here("../public/favicon.svg"), "utf8");
 const maskable = readFileSync(here("maskable.svg"), "utf8");
 

@@ -22,7 +22,7 @@ function open_socket(address, listener, consume) {
   const socket = connect({ host, port: Number(port), noDelay: true });
   /** @type {Buffer} */
   let pending = Buffer.alloc(0);
-  socket.on("data", (chunk) => {
+  socket.on("data", (/** @type {Buffer} */ chunk) => {
     listener.bytes?.(chunk.length);
     pending = pending.length === 0 ? chunk : Buffer.concat([pending, chunk]);
     for (let used; !socket.destroyed && (used = consume(pending)) > 0;) pending = pending.subarray(used);

@@ -5,9 +5,9 @@ import { existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, wri
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { delimiter, join, resolve as resolve_path } from "node:path";
-import { fileURLToPath } from "node:url";
+import { setTimeout as sleep } from "node:timers/promises";
 
-export const root = fileURLToPath(new URL("../../..", import.meta.url));
+export const root = join(import.meta.dirname, "../../..");
 
 /** The folder in which cargo puts the built programs. */
 export const target = resolve_path(root, process.env.CARGO_TARGET_DIR || cargo_metadata().target_directory);
@@ -153,7 +153,7 @@ export async function until(what, attempt, deadline_ms = 15_000) {
       last = error;
     }
     if (Date.now() > end) throw new Error(`${what}: not within ${deadline_ms} ms (${last.message})`, { cause: last });
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    await sleep(50);
   }
 }
 

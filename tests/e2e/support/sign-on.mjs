@@ -35,7 +35,7 @@ export const body_of = async (request) => Buffer.concat(await request.toArray())
  * provider gives them only in `userinfo`. It is another site than the chat, as for real people.
  */
 export async function real_provider(on_end, url, people) {
-  const { default: Provider } = await import(require.resolve("oidc-provider"));
+  const { Provider } = require("oidc-provider");
   const { port, stop } = await serve(on_end, (request, response) => {
     if (request.url === "/favicon.ico") return response.writeHead(204).end();
     return request.url.startsWith("/interaction/") ? login(request, response) : handle(request, response);
@@ -46,6 +46,8 @@ export async function real_provider(on_end, url, people) {
     jwks: { keys: [generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey.export({ format: "jwk" })] },
     cookies: { keys: ["only for tests"] },
     claims: { profile: ["name", "preferred_username"], email: ["email", "email_verified"], groups: ["groups"] },
+    // By default, the provider demands PKCE only from clients without a secret.
+    pkce: { required: () => true },
     features: { devInteractions: { enabled: false } },
     ttl: { AccessToken: 600, Grant: 600, IdToken: 600, Interaction: 600, Session: 600 },
     findAccount: (_, sub) => ({ accountId: sub, claims: () => ({ sub, ...people[sub] }) }),
