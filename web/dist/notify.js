@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"1b1115d473cbc0a3","script":"assets/index-C0xFVYog.js","assets":["assets/ClosedLinks-eiNbKGWM.js","assets/CodeForm-BU9nlqu9.js","assets/Dialogs-D_xlIWLv.js","assets/EmojiPicker-DWADFkso.js","assets/ListPanels-DmP9fU1q.js","assets/NewPersonForm-CiG_UARR.js","assets/SearchPanel-CqaNXWKu.js","assets/SetupSteps-wCu7Qixy.js","assets/ShortcutsHelp-2cbnF14v.js","assets/Switcher-DL7ONj0z.js","assets/TrialGuide-Ch2nPXN2.js","assets/codeHighlight-DIQW8qjk.js","assets/commandHelp-DUB31zmt.js","assets/emoji-CcUr7zT_.js","assets/emojiNames-z3O-URvv.js","assets/index-Btl9UnWe.css","assets/index-C0xFVYog.js","assets/qrCode-uTFMRd6U.js","assets/rolldown-runtime-XKyaHtl9.js"]};
+const BUILD = {"hash":"3312ab6eff26d2f3","script":"assets/index-DG3CF1tU.js","assets":["assets/ClosedLinks-u30mimHQ.js","assets/CodeForm-uwMU3B_G.js","assets/Dialogs-CAaq24sO.js","assets/EmojiPicker-Coq8CYBG.js","assets/ListPanels-WZt5YXTD.js","assets/NewPersonForm-BOPrPxWT.js","assets/SearchPanel-CyncIKpz.js","assets/SetupSteps-Dqlu-EXf.js","assets/ShortcutsHelp-BA2EpRP4.js","assets/Switcher-B_BGPE5O.js","assets/TrialGuide-BwPTfFDV.js","assets/codeHighlight-DwymI5sN.js","assets/commandHelp-DFFm3ska.js","assets/emoji-BYlNbrs2.js","assets/emojiNames-TjIfCTwi.js","assets/index-B5q32tP8.css","assets/index-DG3CF1tU.js","assets/qrCode-kf000d22.js","assets/rolldown-runtime-BLXQ4ufn.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.
