@@ -29,7 +29,7 @@ use tokio_rustls::TlsAcceptor;
 
 use self::chain::{CertificateWarning, Chain, ChainError};
 pub use self::error::TlsError;
-pub(crate) use self::ordered::{ChallengeSource, Ordered};
+pub(crate) use self::ordered::{ChallengeSource, Ordered, new_key};
 use self::stream::TlsConnection;
 
 /// The first byte of every TLS connection: the type of a handshake record.

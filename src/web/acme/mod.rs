@@ -265,13 +265,15 @@ impl Acme {
                 let mut order = order::prepare(account, wish).await.map_err(harmless)?;
                 self.store(interrupted)
                     .map_err(|error| harmless(error.into()))?;
-                let issued = order::finalize(&mut order).await.map_err(|error| {
-                    if error.is_refusal() {
-                        harmless(error)
-                    } else {
-                        (error, Loss::Certificate)
-                    }
-                })?;
+                let issued = order::finalize(&mut order, &wish.hosts)
+                    .await
+                    .map_err(|error| {
+                        if error.is_refusal() {
+                            harmless(error)
+                        } else {
+                            (error, Loss::Certificate)
+                        }
+                    })?;
                 let text = serde_json::to_string(&issued).expect("plain data always becomes JSON");
                 folder::write(&self.folder.issued, &text)
                     .unwrap_or_else(|error| tracing::warn!("{error}"));

@@ -8,6 +8,7 @@ use instant_acme::{
     Account, AccountCredentials, AuthorizationStatus, CertificateIdentifier, ChallengeType, Error,
     Identifier, Key, NewAccount, NewOrder, Order, OrderStatus, Problem, RetryPolicy,
 };
+use rcgen::{CertificateParams, CertificateSigningRequest, DistinguishedName, KeyPair};
 use rustls::pki_types::PrivatePkcs8KeyDer;
 use serde::{Deserialize, Serialize};
 
@@ -15,6 +16,7 @@ use super::folder::{self, Folder, Unwritten};
 use super::http::Http;
 use super::settings::Settings;
 use super::turns::Turn;
+use crate::tls::new_key;
 
 /// How often, and for how long, the bridge asks whether the authority has finished a step.
 const POLLING: RetryPolicy = RetryPolicy::new()
@@ -67,12 +69,22 @@ pub(super) async fn prepare(account: &Account, wish: &Wish<'_>) -> Result<Order,
 }
 
 /// Has the certificate issued. After an error it may be issued too, unless the authority itself has refused.
-pub(super) async fn finalize(order: &mut Order) -> Result<Issued, OrderError> {
-    let key = order.finalize().await?;
+pub(super) async fn finalize(order: &mut Order, hosts: &[String]) -> Result<Issued, OrderError> {
+    let (key, request) = signing_request(hosts).map_err(|error| Error::Other(error.into()))?;
+    order.finalize_csr(request.der()).await?;
     Ok(Issued {
         url: order.url().to_owned(),
-        key,
+        key: key.serialize_pem(),
     })
+}
+
+fn signing_request(hosts: &[String]) -> Result<(KeyPair, CertificateSigningRequest), rcgen::Error> {
+    let key = new_key()?;
+    let mut params = CertificateParams::new(hosts)?;
+    // The default has a made-up common name, which an authority would refuse.
+    params.distinguished_name = DistinguishedName::new();
+    let request = params.serialize_request(&key)?;
+    Ok((key, request))
 }
 
 /// Returns the key and its chain, in PEM.

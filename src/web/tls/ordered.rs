@@ -8,7 +8,7 @@ use chat_common::lock::lock;
 use chat_common::outbound::BoxError;
 use chat_common::pem::PemFile;
 use futures_util::future::BoxFuture;
-use rcgen::{CertificateParams, CustomExtension, KeyPair};
+use rcgen::{CertificateParams, CustomExtension, KeyPair, PKCS_ECDSA_P256_SHA256};
 use rustls::ServerConfig;
 use rustls::crypto::ring::sign::any_supported_type;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -201,8 +201,14 @@ fn checked_host(hello: &ClientHello<'_>) -> Option<String> {
     is_check.then_some(hello.server_name()?.to_ascii_lowercase())
 }
 
+/// Returns a key on the curve P-256. The libraries would choose P-384, with which each handshake takes longer, and after a
+/// failover all browsers connect at once.
+pub(crate) fn new_key() -> Result<KeyPair, rcgen::Error> {
+    KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)
+}
+
 fn challenge_answer(host: String, digest: &[u8; 32]) -> Result<Arc<ServerConfig>, BoxError> {
-    let key = KeyPair::generate()?;
+    let key = new_key()?;
     let mut params = CertificateParams::new([host])?;
     params.custom_extensions = vec![CustomExtension::new_acme_identifier(digest)];
     let certificate = params.self_signed(&key)?.der().clone();

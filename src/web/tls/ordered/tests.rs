@@ -16,7 +16,7 @@ const DAY_S: i64 = 86_400;
 
 /// Returns a key and a certificate that lasts from the first of January 2100 for so many days.
 fn pem(host: &str, days: u64) -> String {
-    let key = KeyPair::generate().unwrap();
+    let key = new_key().unwrap();
     let mut params = CertificateParams::new([host.to_owned()]).unwrap();
     params.not_before = rcgen::date_time_ymd(2100, 1, 1);
     params.not_after = params.not_before + Duration::from_secs(days * 86_400);

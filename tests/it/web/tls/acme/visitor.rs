@@ -138,7 +138,8 @@ impl ServerCertVerifier for AsWhenNew {
         self.0.verify_tls13_signature(message, own, signature)
     }
 
+    /// The bridge must have ordered its certificate for a key of this kind.
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.0.supported_verify_schemes()
+        vec![SignatureScheme::ECDSA_NISTP256_SHA256]
     }
 }
