@@ -27,6 +27,7 @@ mod files;
 mod health;
 pub(crate) mod hooks;
 mod http_error;
+mod location_header;
 mod metrics;
 mod node_metrics;
 mod one_shot_send;

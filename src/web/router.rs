@@ -17,6 +17,7 @@ use chat_protocol::ErrorCode;
 use super::app::App;
 use super::base_path::BasePath;
 use super::http_error::{HttpError, json_response};
+use super::location_header::location;
 use super::trusted_proxies::Caller;
 use super::{
     ack, addresses, assets, files, health, hooks, metrics, poll, send, signon, slack_api, ws,
@@ -212,7 +213,7 @@ fn is_listed(app: &App, origin: &str) -> bool {
 fn redirect_from_former(app: &App, request: &Request) -> Option<Response<Body>> {
     let rest = app.addresses.former.redirect(request)?;
     let public_url = app.gateway.public_url.borrow().clone()?;
-    let to = [(header::LOCATION, format!("{public_url}{rest}"))];
+    let to = location(&format!("{public_url}{rest}"));
     Some((StatusCode::TEMPORARY_REDIRECT, to).into_response())
 }
 

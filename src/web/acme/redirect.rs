@@ -9,7 +9,7 @@ use axum::response::IntoResponse;
 use chat_common::listen;
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::limits::ADDRESS_WEB_CONNECTIONS_MAX;
-use http::{Request, StatusCode, header};
+use http::{Request, StatusCode};
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
@@ -18,6 +18,7 @@ use tokio::net::TcpListener;
 use tokio::time::timeout;
 
 use crate::app::App;
+use crate::location_header::location;
 
 /// How long a connection may last. It serves one request.
 const CONNECTION_MAX: Duration = Duration::from_secs(10);
@@ -51,7 +52,7 @@ pub(super) async fn run(app: &App, address: SocketAddr, origin: &str) {
                     .filter(|target| target.starts_with('/'))
                     .unwrap_or("/")
             );
-            let answer = (StatusCode::PERMANENT_REDIRECT, [(header::LOCATION, to)]);
+            let answer = (StatusCode::PERMANENT_REDIRECT, location(&to));
             std::future::ready(Ok::<_, Infallible>(answer.into_response()))
         });
         let mut http = http1::Builder::new();
