@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use rustls::crypto::ring::kx_group::{SECP256R1, SECP384R1, X25519};
 use rustls::crypto::{CryptoProvider, ring};
 
 /// The provider has no post-quantum key exchange. The one of rustls that has it compiles AWS-LC, a large C library, beside
@@ -11,5 +12,21 @@ use rustls::crypto::{CryptoProvider, ring};
     reason = "rustls warns of the missing post-quantum algorithms"
 )]
 pub fn tls_provider() -> Arc<CryptoProvider> {
-    Arc::new(ring::default_provider())
+    Arc::new(CryptoProvider {
+        // A client begins with the first. The default is P-384, the slowest of the three.
+        kx_groups: vec![X25519, SECP256R1, SECP384R1],
+        ..ring::default_provider()
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use rustls::NamedGroup;
+
+    use super::*;
+
+    #[test]
+    fn a_handshake_begins_with_x25519() {
+        assert_eq!(tls_provider().kx_groups[0].name(), NamedGroup::X25519);
+    }
 }
