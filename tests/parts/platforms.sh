@@ -1,12 +1,8 @@
 # type-checks the programs for macOS, with the packages' features
-mac=aarch64-apple-darwin version=1.96.0
+mac=aarch64-apple-darwin
 if [ ! -d "$(rustc --print target-libdir --target $mac)" ]; then
   step "installing Rust's library for macOS"
-  if is_installed micromamba; then
-    conda_packages macos-rust-$version --no-deps {rust,"rust-std-$(rustc --print host-tuple)",rust-std-$mac}=$version
-  else
-    rustup target add $mac
-  fi
+  rustup target add $mac
 fi
 step "the programs pass the type check for macOS"
 # Nothing is linked, so `true` stands in for the C compiler, and no SDK is needed.
