@@ -69,7 +69,7 @@ impl Proxy {
         };
         let exceptions = either_case("NO_PROXY").unwrap_or_default();
         let proxy = except("").map(Proxy);
-        // The library applies `*` only to names.
+        // With `*`, not even a malformed value is an error.
         if exceptions.trim() == "*" || (proxy.is_some() && except(&exceptions).is_none()) {
             return Ok(None);
         }

@@ -1,7 +1,8 @@
 //! Removes what FTS5's option `secure-delete` leaves of a deleted word. There are two such places, both in tables whose
 //! format SQLite describes in `fts5_index.c`:
 //!
-//! - `docs_idx` finds a page by the beginning of the word that was first on it, which can be the whole word.
+//! - `docs_idx` finds a page by the beginning of the word that was first on it, which can be the whole word. SQLite
+//!   3.55 renews that key itself, but an index may have been written by an earlier version.
 //! - While segments are merged, one that has been copied to its end keeps its last pages in `docs_data`.
 
 use std::collections::BTreeSet;
