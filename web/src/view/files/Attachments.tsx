@@ -136,7 +136,7 @@ function Preview(props: FileProps & { isAlone: boolean; view: () => void }): JSX
       <a
         href={serverUrl(props.file.path)}
         target="_blank"
-        aria-label={`Image ${name()}`}
+        aria-label={`${isLong(props.file) ? "Long image" : "Image"} ${name()}`}
         aria-haspopup="dialog"
         title={`${name()}, ${formatSize(props.file.size)}`}
         class="absolute inset-0 cursor-zoom-in overflow-hidden rounded-lg bg-shade ring-1 ring-line"

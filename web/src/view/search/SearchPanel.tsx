@@ -218,11 +218,7 @@ function SearchResult(props: { message: WireMessage; query: string }): JSX.Eleme
   };
   return (
     <li>
-      <button
-        class="flex w-full gap-2.5 rounded-lg px-2 py-2 text-left hover:bg-hover"
-        aria-label={`${sanitizeLine(state.directory.markedName(message.from, message.uid))} in ${room()}, ${fullTime(message.ts)}: ${toOneLine(sanitizeText(message.text ?? ""))}`}
-        onClick={go}
-      >
+      <button class="flex w-full gap-2.5 rounded-lg px-2 py-2 text-left hover:bg-hover" onClick={go}>
         <Avatar uid={message.uid} name={message.from} class="mt-0.5 size-7 text-xs leading-7" />
         <span class="min-w-0 flex-1">
           <span class="flex flex-wrap items-baseline gap-x-2 text-xs">
