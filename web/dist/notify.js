@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"3312ab6eff26d2f3","script":"assets/index-DG3CF1tU.js","assets":["assets/ClosedLinks-u30mimHQ.js","assets/CodeForm-uwMU3B_G.js","assets/Dialogs-CAaq24sO.js","assets/EmojiPicker-Coq8CYBG.js","assets/ListPanels-WZt5YXTD.js","assets/NewPersonForm-BOPrPxWT.js","assets/SearchPanel-CyncIKpz.js","assets/SetupSteps-Dqlu-EXf.js","assets/ShortcutsHelp-BA2EpRP4.js","assets/Switcher-B_BGPE5O.js","assets/TrialGuide-BwPTfFDV.js","assets/codeHighlight-DwymI5sN.js","assets/commandHelp-DFFm3ska.js","assets/emoji-BYlNbrs2.js","assets/emojiNames-TjIfCTwi.js","assets/index-B5q32tP8.css","assets/index-DG3CF1tU.js","assets/qrCode-kf000d22.js","assets/rolldown-runtime-BLXQ4ufn.js"]};
+const BUILD = {"hash":"5bd67f28a3ce3455","script":"assets/index-DKQYJsal.js","assets":["assets/ClosedLinks-CNOGXt8H.js","assets/CodeForm-DuvS8ur9.js","assets/Dialogs-DiVKAvUs.js","assets/EmojiPicker-DnSRTPlD.js","assets/ListPanels-65jOUDYE.js","assets/NewPersonForm--rm7ZYFq.js","assets/SearchPanel-CCGK8Bha.js","assets/SetupSteps-yJMRrZzk.js","assets/ShortcutsHelp-DgUK4Wz6.js","assets/Switcher-2ZAOYMeT.js","assets/TrialGuide-nhmLKIlR.js","assets/codeHighlight-DwymI5sN.js","assets/commandHelp-Ci_SFH9b.js","assets/emoji-D1jt7EHT.js","assets/emojiNames-TjIfCTwi.js","assets/index-B5q32tP8.css","assets/index-DKQYJsal.js","assets/qrCode-kf000d22.js","assets/rolldown-runtime-BLXQ4ufn.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.
