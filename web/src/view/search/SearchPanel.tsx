@@ -223,7 +223,7 @@ function SearchResult(props: { message: WireMessage; query: string }): JSX.Eleme
         <span class="min-w-0 flex-1">
           <span class="flex flex-wrap items-baseline gap-x-2 text-xs">
             <PersonName name={message.from} uid={message.uid} />
-            <span class="remote min-w-0 truncate text-muted">{room()}</span>
+            <span class="remote min-w-0 truncate text-muted">in {room()}</span>
             <time
               class="ml-auto flex-none text-xs text-muted"
               datetime={isoTime(message.ts)}
