@@ -2,7 +2,7 @@
 // their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"5bd67f28a3ce3455","script":"assets/index-DKQYJsal.js","assets":["assets/ClosedLinks-CNOGXt8H.js","assets/CodeForm-DuvS8ur9.js","assets/Dialogs-DiVKAvUs.js","assets/EmojiPicker-DnSRTPlD.js","assets/ListPanels-65jOUDYE.js","assets/NewPersonForm--rm7ZYFq.js","assets/SearchPanel-CCGK8Bha.js","assets/SetupSteps-yJMRrZzk.js","assets/ShortcutsHelp-DgUK4Wz6.js","assets/Switcher-2ZAOYMeT.js","assets/TrialGuide-nhmLKIlR.js","assets/codeHighlight-DwymI5sN.js","assets/commandHelp-Ci_SFH9b.js","assets/emoji-D1jt7EHT.js","assets/emojiNames-TjIfCTwi.js","assets/index-B5q32tP8.css","assets/index-DKQYJsal.js","assets/qrCode-kf000d22.js","assets/rolldown-runtime-BLXQ4ufn.js"]};
+const BUILD = {"hash":"63526f0d20fc7c41","script":"assets/index-CCyhhYOE.js","assets":["assets/ClosedLinks-BlF5KlVm.js","assets/CodeForm-CHY9WKoY.js","assets/Dialogs-BExGgwsD.js","assets/EmojiPicker-n6fytrtQ.js","assets/ListPanels-BKUPX2dh.js","assets/NewPersonForm-Cf7QhMj2.js","assets/SearchPanel-CiZpLn6R.js","assets/SetupSteps-CzlWY1pL.js","assets/ShortcutsHelp-_oAJ7riN.js","assets/Switcher-CgkmdvwP.js","assets/TrialGuide-CoWFSQlq.js","assets/codeHighlight-DwymI5sN.js","assets/commandHelp-DcCeJKXS.js","assets/emoji-BT_qxPf-.js","assets/emojiNames-TjIfCTwi.js","assets/index-B5q32tP8.css","assets/index-CCyhhYOE.js","assets/qrCode-kf000d22.js","assets/rolldown-runtime-BLXQ4ufn.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.
