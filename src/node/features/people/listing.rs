@@ -72,7 +72,7 @@ pub(crate) fn listed_people(
     listed_with(shared, &members, matches)
 }
 
-/// Like [`listed`], but of the members it has only these.
+/// Like [`listed_people`], but of the members it has only these.
 fn listed_with(
     shared: &Shared,
     members: &[Uid],
