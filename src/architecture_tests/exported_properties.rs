@@ -46,7 +46,7 @@ const MARKS: &[(&str, Fate)] = &[
     ("Thread", LeftOut("followed threads")),
     ("ReadAlone", LeftOut("what they have read")),
     ("Saved", LeftOut("saved messages")),
-    ("Paginated", LeftOut("was urgent")),
+    ("Paged", LeftOut("was urgent")),
     ("Broadcast", Carried),
 ];
 

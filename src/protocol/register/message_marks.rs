@@ -43,7 +43,7 @@ pub enum MarkKind {
     Thread,
     ReadAlone,
     Saved,
-    Paginated,
+    Paged,
     Broadcast,
 }
 
@@ -119,7 +119,7 @@ impl MarkKind {
         MarkKind::Thread,
         MarkKind::ReadAlone,
         MarkKind::Saved,
-        MarkKind::Paginated,
+        MarkKind::Paged,
         MarkKind::Broadcast,
     ];
 
@@ -145,7 +145,7 @@ impl MarkKind {
             MarkKind::Thread => THREAD,
             MarkKind::ReadAlone => READ_ALONE,
             MarkKind::Saved => SAVED,
-            MarkKind::Paginated => PAGED,
+            MarkKind::Paged => PAGED,
             MarkKind::Broadcast => BROADCAST,
         }
     }
@@ -200,7 +200,7 @@ impl MarkName {
                 )
             }
             MarkKind::ReadAlone => (at, None),
-            MarkKind::Paginated | MarkKind::Broadcast => (None, None),
+            MarkKind::Paged | MarkKind::Broadcast => (None, None),
         };
         MarkTimes {
             at,

@@ -13,7 +13,7 @@ use tokio::time::Instant;
 
 use super::memory::Memory;
 use super::mistakes::Mistake;
-use super::urgency::Paginated;
+use super::urgency::PagingOptions;
 use super::{HookNotice, Post};
 use crate::app::App;
 use crate::app_session::{AppSession, Presence, bot_names};
@@ -38,7 +38,7 @@ const NONCE_CHARS: usize = 24;
 pub(super) struct Hook<'a> {
     pub(super) gateway: &'a Gateway,
     pub(super) memory: &'a Memory,
-    pub(super) paged: Paginated,
+    pub(super) paged: PagingOptions,
     pub(super) session: AppSession,
     /// The names that quoted text must not mention.
     pub(super) bots: Vec<String>,
@@ -55,7 +55,7 @@ impl<'a> Hook<'a> {
         app: &'a App,
         caller: &Caller,
         token: &'a str,
-        paged: Paginated,
+        paged: PagingOptions,
     ) -> Result<Hook<'a>, HttpError> {
         let session = AppSession::sign_in(app, caller, token, Presence::Hidden).await?;
         let room = session.user.rooms.first().cloned();

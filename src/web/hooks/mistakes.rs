@@ -7,7 +7,7 @@ use chat_protocol::requests::StoredReport;
 
 use super::delivery::Hook;
 use super::formats::monitors::Monitor;
-use super::urgency::{Paginated, has_low_severity};
+use super::urgency::{PagingOptions, has_low_severity};
 use super::{HookNotice, Post};
 use crate::http_error::HttpError;
 
@@ -31,7 +31,7 @@ pub(super) enum Mistake {
 
 impl Mistake {
     /// A report must have got its URL's options before.
-    pub(super) fn of(post: &Post, paged: &Paginated) -> Option<Mistake> {
+    pub(super) fn of(post: &Post, paged: &PagingOptions) -> Option<Mistake> {
         let has_paged = paged.pages_for_text(post);
         let monitor = post.monitor;
         match &post.notice {

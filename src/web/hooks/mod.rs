@@ -38,7 +38,7 @@ use formats::monitors::Monitor;
 use formats::pagerduty::OtherEvent;
 use intake::Upload;
 use serde_json::json;
-use urgency::Paginated;
+use urgency::PagingOptions;
 
 use super::app::App;
 use super::http_error::{HttpError, json_response};
@@ -124,7 +124,8 @@ pub async fn receive(
     let delivered = async {
         // The token is checked before a large body is read, so that only a hook's own senders can use up the budget.
         let mut upload = Upload::begin(&headers, body, app.tuning.body).await?;
-        let hook = Hook::sign_in(&app, &caller, &token, Paginated::of_query(uri.query())?).await?;
+        let hook =
+            Hook::sign_in(&app, &caller, &token, PagingOptions::of_query(uri.query())?).await?;
         let bots = hook.bots.clone();
         let read =
             move |headers: &HeaderMap, text: String| formats::read(headers, text, markup, &bots);

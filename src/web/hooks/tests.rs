@@ -11,7 +11,7 @@ use chat_protocol::paging::report::Report;
 use serde_json::{Value, json};
 
 use super::formats::{Markup, read};
-use super::urgency::Paginated;
+use super::urgency::PagingOptions;
 use super::{HookNotice, Post};
 
 const FORM: (&str, &str) = ("content-type", "application/x-www-form-urlencoded");
@@ -29,7 +29,7 @@ pub(super) fn report_at(query: &str, body: &Value) -> Report {
     let HookNotice::Alerts { mut report, .. } = post(&[], &body.to_string()).unwrap().notice else {
         panic!("no report: {body}");
     };
-    Paginated::of_query(Some(query))
+    PagingOptions::of_query(Some(query))
         .unwrap()
         .apply_to(&mut report);
     *report

@@ -31,17 +31,17 @@ const ALWAYS: &str = "always";
 
 /// The people and groups in the address of a webhook, and the posts for which it pages them.
 #[derive(Default)]
-pub(super) struct Paginated {
+pub(super) struct PagingOptions {
     pub(super) names: Vec<String>,
     /// Severities in lower case, or [`ALWAYS`].
     pub(super) when: Vec<String>,
 }
 
-impl Paginated {
+impl PagingOptions {
     /// # Errors
     /// If something in `urgent` is no name.
-    pub(super) fn of_query(query: Option<&str>) -> Result<Paginated, HttpError> {
-        let mut paged = Paginated::default();
+    pub(super) fn of_query(query: Option<&str>) -> Result<PagingOptions, HttpError> {
+        let mut paged = PagingOptions::default();
         let wrong = |_| {
             HttpError::new(
                 ErrorCode::BadName,

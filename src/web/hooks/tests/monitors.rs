@@ -13,7 +13,7 @@ fn kuma_event(action: Value) -> Value {
 
 fn mistake(query: &str, headers: &[(&'static str, &str)], body: &Value) -> Option<Mistake> {
     let mut post = post(headers, &body.to_string()).unwrap();
-    let paged = Paginated::of_query(Some(query)).unwrap();
+    let paged = PagingOptions::of_query(Some(query)).unwrap();
     if let HookNotice::Alerts { report, .. } = &mut post.notice {
         paged.apply_to(report);
     }
@@ -121,14 +121,14 @@ fn a_trigger_in_broken_json_pages_in_doubt_and_gets_a_note() {
         let body =
             format!(r#"{{"event_action" : "{action}","payload":{{"summary":"no "trigger""}}}}"#);
         let post = post(&[], &body).unwrap();
-        let paged = Paginated::of_query(Some(query)).unwrap();
+        let paged = PagingOptions::of_query(Some(query)).unwrap();
         assert_eq!(
             Mistake::of(&post, &paged),
             Some(Mistake::BrokenJson { has_paged }),
             "{query} {action}"
         );
         assert!(post.dedup_key().is_some());
-        assert!(!Paginated::default().pages_for_text(&post));
+        assert!(!PagingOptions::default().pages_for_text(&post));
     }
 }
 

@@ -30,7 +30,7 @@ use crate::support::injected_faults::{InjectedFault, is_injected};
 
 #[derive(Default)]
 pub(crate) struct Pager {
-    messages: HashMap<MessageId, Paginated>,
+    messages: HashMap<MessageId, PageProgress>,
     devices: HashMap<TargetId, Device>,
     /// The time of the last call of [`Pager::begin`].
     looked_at: Ts,
@@ -56,7 +56,7 @@ pub(crate) struct Page {
 }
 
 #[derive(Default)]
-struct Paginated {
+struct PageProgress {
     known_since: Ts,
     /// An acknowledgement that this node's database may lack.
     acknowledged_by: Option<Uid>,
@@ -92,10 +92,13 @@ struct Retry {
 impl Pager {
     /// Takes what another node, the database or a request says.
     pub(crate) fn hear(&mut self, news: PagingNews, now: Ts) {
-        let paged = self.messages.entry(news.id).or_insert_with(|| Paginated {
-            known_since: now,
-            ..Paginated::default()
-        });
+        let paged = self
+            .messages
+            .entry(news.id)
+            .or_insert_with(|| PageProgress {
+                known_since: now,
+                ..PageProgress::default()
+            });
         paged.acknowledged_by = paged.acknowledged_by.take().or(news.acknowledged_by);
         paged.is_resolved |= news.is_resolved;
         for (target, heard) in news.paged {
@@ -327,9 +330,9 @@ impl Pager {
             let paged = self
                 .messages
                 .entry(page.id.clone())
-                .or_insert_with(|| Paginated {
+                .or_insert_with(|| PageProgress {
                     known_since: now,
-                    ..Paginated::default()
+                    ..PageProgress::default()
                 });
             let progress = paged
                 .targets
