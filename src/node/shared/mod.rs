@@ -89,9 +89,9 @@ pub struct Shared {
     pub(super) watchers: watchers::Watchers,
     pub(crate) room_index: RoomIndex,
     pub(crate) shared_rooms: SharedRooms,
-    /// Held while somebody uses a ticket, or creates an app or a conversation. Otherwise two concurrent requests could
-    /// both redeem a single-use ticket, or create the same thing twice.
-    pub redeeming: tokio::sync::Mutex<()>,
+    /// Held from the check of a change until it is stored. Otherwise two concurrent requests could both pass the check,
+    /// and redeem one single-use ticket or create the same app twice.
+    pub exclusive_change: tokio::sync::Mutex<()>,
     /// When a request last timed out waiting for missing events, and the version vector of these events. For ten
     /// seconds after that, no other request waits for the same events.
     catch_up_failed: Mutex<Option<(Instant, VersionVector)>>,
@@ -158,7 +158,7 @@ impl Shared {
             watchers: watchers::Watchers::default(),
             room_index: RoomIndex::default(),
             shared_rooms: SharedRooms::default(),
-            redeeming: tokio::sync::Mutex::default(),
+            exclusive_change: tokio::sync::Mutex::default(),
             catch_up_failed: Mutex::new(None),
             next_session: AtomicU64::new(1),
             unsaved_rows: Mutex::default(),

@@ -69,7 +69,7 @@ pub(super) async fn make(
         }
     }
     // Without this lock, two requests for the same new name could make two apps.
-    let _making = shared.redeeming.lock().await;
+    let _making = shared.exclusive_change.lock().await;
     let known = find_app(shared, actor, &name)?;
     if let Some(app) = &known {
         check_keeps_hidden_rooms(shared, actor, app, &names)?;

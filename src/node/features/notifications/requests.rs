@@ -84,7 +84,7 @@ pub(super) async fn notify_answer(context: &RequestContext) -> Box<NotifySetting
     let lacks_key =
         |accounts: &Accounts| accounts.push_keys().next().is_none() && !accounts.is_guest(uid);
     if !shared.notifications().options().is_off && shared.accounts.read(lacks_key) {
-        let _alone = shared.redeeming.lock().await;
+        let _alone = shared.exclusive_change.lock().await;
         if shared.accounts.read(lacks_key)
             && let Some(key) = new_push_key()
         {

@@ -71,7 +71,7 @@ async fn add(
         .transpose();
     let web_url = web_url.map_err(|error| Refusal::field("page", error))?;
     let mut address = checked_address(context, kind, change).await?;
-    let alone = shared.redeeming.lock().await;
+    let alone = shared.exclusive_change.lock().await;
     let all = targets(context);
     let known = all
         .iter()

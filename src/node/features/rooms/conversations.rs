@@ -72,7 +72,7 @@ async fn find_or_begin(
     let shared = &context.shared;
     let own = &context.user.uid;
     let room = RoomName::of_conversation(people);
-    let _alone = shared.redeeming.lock().await;
+    let _alone = shared.exclusive_change.lock().await;
     let mut members = shared.access().private_members(&room);
     if members.iter().any(|member| !people.contains(member)) {
         let message = "somebody else was added to this conversation: create a private room instead";

@@ -30,7 +30,7 @@ pub(super) async fn rename(
     }
     let name = RoomName::parse(name.strip_prefix(['#', PRIVATE_PREFIX]).unwrap_or(&name))?;
     // Without this lock, two requests could give one name to two rooms.
-    let _alone = shared.redeeming.lock().await;
+    let _alone = shared.exclusive_change.lock().await;
     let before = state_of_room(shared, actor, &room);
     let is_same_name = |known: &String| known.trim_start_matches(PRIVATE_PREFIX) == name.as_str();
     if !is_same_name(&before.room) {

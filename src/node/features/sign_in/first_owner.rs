@@ -18,7 +18,7 @@ pub(super) async fn become_owner(
             "set a password first: an owner needs one",
         ));
     }
-    let _alone = shared.redeeming.lock().await;
+    let _alone = shared.exclusive_change.lock().await;
     // Short codes get the same answer whether they exist or not, because nothing limits the guesses here.
     let found = find(shared, &TicketCode::parse(&ticket.0)?)
         .ok()

@@ -23,7 +23,7 @@ pub(super) async fn invitation(
     request::TeamInvitation { action }: request::TeamInvitation,
 ) -> Result<answer::TeamInvitation, Refusal> {
     actor.require(Rank::Administrator, "invite people")?;
-    let alone = shared.redeeming.lock().await;
+    let alone = shared.exclusive_change.lock().await;
     let (revokes, creates) = match action {
         None => (false, false),
         Some(InvitationAction::Create) => (false, valid_invitations(shared).is_empty()),
@@ -89,7 +89,7 @@ fn code_of(secret: &Secret, salt: &str) -> TicketCode {
 /// # Errors
 /// `forbidden`, if the chat has an owner; `unavailable`.
 pub async fn owner_link(shared: &Shared) -> Result<TicketInfo, Refusal> {
-    let _alone = shared.redeeming.lock().await;
+    let _alone = shared.exclusive_change.lock().await;
     if shared.accounts.read(Accounts::has_owner) {
         let message = "this chat has an owner: `chat user role NAME owner` appoints another one, and `chat user \
                        reset-password NAME` lets one choose a new password";

@@ -351,11 +351,11 @@ pub(super) async fn redeem(
         }
     };
     // Checks the ticket again, because somebody may have used it while the password was hashed.
-    let redeeming = shared.redeeming.lock().await;
+    let alone = shared.exclusive_change.lock().await;
     find(shared, code)?;
     let by = grant(shared, &id, &uid, external.as_ref(), &mut changes);
     let fact = shared.decide(by, "", changes).await?;
-    drop(redeeming);
+    drop(alone);
     if let Some(terms) = external {
         rooms::add_to_rooms(shared, &uid, &terms.rooms).await;
         rooms.extend(

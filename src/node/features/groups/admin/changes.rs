@@ -45,7 +45,7 @@ pub(crate) async fn change(
     let added = attempt.find_people(add)?;
     let removed = attempt.find_people(remove)?;
     // Without this lock, two changes of one group could overwrite each other.
-    let _alone = attempt.admin.shared.redeeming.lock().await;
+    let _alone = attempt.admin.shared.exclusive_change.lock().await;
     let present = find_group(attempt.admin, name)?
         .members
         .into_iter()

@@ -113,7 +113,7 @@ async fn acknowledge_pages(shared: &Arc<Shared>, token: &AckToken) -> Result<usi
 
 /// Facts stay for good, so a device gets at most one in a day.
 async fn confirm_device(shared: Arc<Shared>, token: AckToken) -> Result<(), Refusal> {
-    let _alone = shared.redeeming.lock().await;
+    let _alone = shared.exclusive_change.lock().await;
     let last = shared.paging().confirmed_at(&token.uid, &token.device);
     let now = shared.now();
     if last.is_some_and(|last| now.since(last) < DAY) {

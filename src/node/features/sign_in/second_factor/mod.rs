@@ -105,7 +105,7 @@ async fn turn_on(context: &RequestContext, request: request::SecondFactor) -> Re
             .check_current_password(Password::parse(&password)?, from)
             .await?;
     }
-    let alone = shared.redeeming.lock().await;
+    let alone = shared.exclusive_change.lock().await;
     check_lacks_factor(shared, uid)?;
     if shared
         .accounts

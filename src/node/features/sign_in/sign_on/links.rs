@@ -124,7 +124,7 @@ pub(crate) async fn move_issuer(
             "{to} is not an issuer: copy it from --oidc-issuer"
         )));
     }
-    let _alone = shared.redeeming.lock().await;
+    let _alone = shared.exclusive_change.lock().await;
     let (changes, skipped) = shared
         .accounts
         .read(|accounts| moved_links(accounts, from, to));

@@ -134,7 +134,7 @@ async fn store(
         Claim::Linked(uid) | Claim::Member { uid, .. } => make_room_for_device(shared, uid).await?,
         Claim::NewMember { .. } => Vec::new(),
     };
-    let _redeeming = shared.redeeming.lock().await;
+    let _alone = shared.exclusive_change.lock().await;
     loop {
         // Somebody may ban the member meanwhile, and lifting the lapse would then lift the ban.
         let revision = shared.accounts.revision();
