@@ -1,12 +1,12 @@
-//! Chooses the cryptography of all TLS connections.
+//! Chooses the cryptography of TLS connections. Only the libraries for mail and NATS choose their own.
 
 use std::sync::Arc;
 
 use rustls::crypto::ring::kx_group::{SECP256R1, SECP384R1, X25519};
 use rustls::crypto::{CryptoProvider, ring};
 
-/// The provider has no post-quantum key exchange. The one of rustls that has it compiles AWS-LC, a large C library, beside
-/// `ring`, which the certificates, the tokens and SSH use too.
+/// The provider has no post-quantum key exchange. rustls offers that only with AWS-LC, a large C library that would be
+/// compiled beside `ring`, which the certificates, the tokens and SSH need in any case.
 #[expect(
     deprecated,
     reason = "rustls warns of the missing post-quantum algorithms"
