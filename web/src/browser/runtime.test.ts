@@ -80,7 +80,7 @@ describe("the address", () => {
     const { state } = await browser.open();
     await navigate("#ops");
     await navigate("#message=bob.1");
-    expect([currentRoom(state)?.jumpTarget, location.hash]).toEqual(["bob.1", "#ops"]);
+    expect([currentRoom(state)?.reading.jumpTarget, location.hash]).toEqual(["bob.1", "#ops"]);
     await navigate("");
     expect([state.current, location.hash]).toEqual(["ops", ""]);
   });

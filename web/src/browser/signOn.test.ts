@@ -69,7 +69,7 @@ describe("with a provider", () => {
   test("a link to a message outlasts the sign-on", async () => {
     browser.node.messages = [wireMessage(1)];
     const { state } = await returnWith({ token: "new" }, SIGNED_OUT, { linkedMessage: "bob.1" });
-    expect(currentRoom(state)?.jumpTarget).toBe("bob.1");
+    expect(currentRoom(state)?.reading.jumpTarget).toBe("bob.1");
   });
 
   test("a member who signs on again stays the same device", async () => {

@@ -28,7 +28,7 @@ export function reloadAfterUpgrades({ state, run }: Chat): void {
 
   const whenSafe = (isReady: () => boolean, act: () => void, isBroken = false) => {
     clearTimeout(timer);
-    const isReading = state.rooms.some((room) => room.name === state.current && !room.following);
+    const isReading = state.rooms.some((room) => room.name === state.current && !room.reading.following);
     const isUnused = document.hidden || (Date.now() - usedAt > IDLE_MS && !isReading);
     if (state.connection.phase === "up" && (isBroken || isUnused) && isAllSaved(state) && isReady()) act();
     else timer = setTimeout(() => whenSafe(isReady, act), RETRY_MS);

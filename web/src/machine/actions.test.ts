@@ -71,11 +71,11 @@ describe("jumping to a message", () => {
   test("a jump to a loaded message only scrolls to it", () => {
     const client = TestClient.inLobby(wireMessages(1, 5));
     client.run(jumpToMessage, "lobby", "bob.2");
-    expect(client.lobby.jumpTarget).toBe("bob.2");
-    expect(client.lobby.following).toBe(false);
+    expect(client.lobby.reading.jumpTarget).toBe("bob.2");
+    expect(client.lobby.reading.following).toBe(false);
     expect(client.takeSent()).toEqual([]);
     client.run(finishJump, "lobby");
-    expect(client.lobby.jumpTarget).toBeNull();
+    expect(client.lobby.reading.jumpTarget).toBeNull();
   });
 
   test("a jump to an old message loads it with the messages before it, and then the newer ones", () => {
@@ -91,7 +91,10 @@ describe("jumping to a message", () => {
       more: false,
     });
     expect(client.messages().map((message) => message.id)).toEqual(wireMessages(1, 50).map((one) => one.id));
-    expect(client.lobby).toMatchObject({ jumpTarget: "bob.50", hasNewer: true, following: false });
+    expect(client.lobby).toMatchObject({
+      reading: { jumpTarget: "bob.50", following: false },
+      history: { hasNewer: true },
+    });
     const newer = takeSentOfType(client, "history");
     expect(newer).toMatchObject({ after: 50_000 });
     client.receive({
@@ -129,7 +132,10 @@ describe("jumping to a message", () => {
     });
     expect(client.state.current).toBe("lobby");
     expect(client.messages().some((message) => message.id === "bob.50")).toBe(true);
-    expect(client.lobby).toMatchObject({ jumpTarget: "bob.50", hasNewer: true, following: false });
+    expect(client.lobby).toMatchObject({
+      reading: { jumpTarget: "bob.50", following: false },
+      history: { hasNewer: true },
+    });
   });
 
   test("if the server does not find the message, the client shows a toast and does not scroll", () => {
@@ -141,7 +147,7 @@ describe("jumping to a message", () => {
       "This message cannot be found any more.",
     ]);
     expect(client.messages()).toHaveLength(5);
-    expect(client.lobby).toMatchObject({ jumpTarget: null, following: true });
+    expect(client.lobby).toMatchObject({ reading: { jumpTarget: null, following: true } });
   });
 
   test("if the server does not answer, the client says so", () => {

@@ -132,7 +132,7 @@ describe.each([
     const client = opening();
     client.receive(newMessageFrame(2, { room }));
     client.answer();
-    expect([client.room().timeline.length, client.room().deferred]).toEqual([2, []]);
+    expect([client.room().timeline.length, client.room().history.deferred]).toEqual([2, []]);
   });
 
   test("ends with a refusal", () => {

@@ -238,10 +238,10 @@ function onHistoryError(
   if (!room) return;
   if (request.mode === "refresh") {
     if (TRANSIENT_ERRORS.has(error.code))
-      room.refreshAt = context.now + (error.retry_after_ms ?? RETRY_WAIT_MS);
+      room.history.refreshAt = context.now + (error.retry_after_ms ?? RETRY_WAIT_MS);
     return applyDeferred(context, room);
   }
-  room.catchUpPages = null;
+  room.history.catchUpPages = null;
   if (room.phase === "loading") room.phase = "none";
   if (TRANSIENT_ERRORS.has(error.code)) {
     if (request.mode === "newest" || request.mode === "missed") {
@@ -310,7 +310,7 @@ export function expireRequests(context: UpdateContext): void {
     const room = findRoom(state, request.room);
     if (!room || state.connection.phase !== "up") continue;
     if (request.kind === "history" && request.mode === "refresh") {
-      room.refreshAt = context.now;
+      room.history.refreshAt = context.now;
       continue;
     }
     if (request.kind === "history" && request.mode === "newest") requestNewest(context, room);

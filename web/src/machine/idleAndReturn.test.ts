@@ -170,7 +170,7 @@ describe("after a restart", () => {
     client.receive(newMessageFrame(7));
     expect(client.room("lobby").unread).toBe(1);
     client.answer(others);
-    expect(client.room("lobby").jumpTarget).toBe(wireMessage(7).id);
+    expect(client.room("lobby").reading.jumpTarget).toBe(wireMessage(7).id);
   });
 
   test("a user who has written without a connection stays at the end of the room", () => {
@@ -179,7 +179,7 @@ describe("after a restart", () => {
     client.submitText("anybody?", "n1");
     client.node.messages = [wireMessage(7), wireMessage(8)];
     client.connect();
-    expect(client.room("lobby")).toMatchObject({ following: true, jumpTarget: null });
+    expect(client.room("lobby")).toMatchObject({ reading: { following: true, jumpTarget: null } });
   });
 
   test("a tab whose count is slow neither drops its connection nor asks again", () => {

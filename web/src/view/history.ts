@@ -47,7 +47,9 @@ export function keepHistory({ state, run }: Chat): void {
     if (written.room !== state.current || written.jumps !== state.jumpCount) return;
     // The switcher has replaced the search results, and the key that opened it has saved the place with them.
     if (state.overlay.kind === "switcher") return;
-    const top = currentRoom(state)?.following ? null : topMessage(document.querySelector("[role=log]"));
+    const top = currentRoom(state)?.reading.following
+      ? null
+      : topMessage(document.querySelector("[role=log]"));
     const threadTop = topMessage(document.querySelector("[data-scrolled-thread]"));
     places.set(id, currentPlace(state, { top, threadTop }));
     if (places.size > PLACES_KEPT) places.delete(places.keys().next().value);

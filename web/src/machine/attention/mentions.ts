@@ -23,7 +23,7 @@ export const GROUP_MENTIONS = ["@here", "@room", "@channel", "@all", "@everyone"
 export function unseenCount(state: State, isCounted: (room: Room) => boolean = () => true): number {
   const inRooms = state.rooms
     .filter(isCounted)
-    .reduce((sum, room) => sum + Math.max(0, mentionCount(room) - room.mentionsInThreads), 0);
+    .reduce((sum, room) => sum + Math.max(0, mentionCount(room) - room.counting.mentionsInThreads), 0);
   return inRooms + unreadReplies(state, isCounted);
 }
 

@@ -8,8 +8,9 @@ import { entry, only, wireMessages, wireMessage } from "../testFrames";
 import { TestClient } from "../testClient";
 import { foldThreads } from "../threads/folding";
 import { goToNewest } from "../messages/history";
-import type { Room } from "../model/room";
+
 import { setPanel } from "../panels/ui";
+import { isHeld, type Reading } from "../model/readState";
 
 /** Returns a tab in the lobby, at the first of its 20 messages, which are all unread. */
 function inBacklog(): TestClient {
@@ -43,9 +44,9 @@ test("what was on the screen is read, and the New line stays meanwhile", () => {
   client.receive({ type: "unread_changed", room: "lobby" });
   client.run(onMessagesSeen, "bob.1", "bob.5");
   expect(readsOf(client)).toEqual([]);
-  expect(client.room("lobby")).toMatchObject({ unread: 12, firstUnread: "bob.1" });
+  expect(client.room("lobby")).toMatchObject({ unread: 12, reading: { firstUnread: "bob.1" } });
   client.submitText("/join ops", "n1");
-  expect(client.room("lobby").firstUnread).toBe("bob.9");
+  expect(client.room("lobby").reading.firstUnread).toBe("bob.9");
 });
 
 test("a window that the user does not look at reads nothing", () => {
@@ -107,7 +108,7 @@ test.each(["offline", "offline, with a new message", "just before an outage"])(
     expect(client.lobby.unread).toBe(200);
     const sent = client.connect();
     expect([...sent.filter(({ type }) => type.startsWith("read")), ...readsOf(client)]).toEqual([]);
-    expect(client.lobby).toMatchObject({ unread: 200, jumpTarget: "bob.1" });
+    expect(client.lobby).toMatchObject({ unread: 200, reading: { jumpTarget: "bob.1" } });
   },
 );
 
@@ -119,12 +120,14 @@ test("leaving a room sends how far it was read, and ends all that belongs to the
   expect(client.run(openRoom, "ops")).toContainEqual({ type: "focus_composer" });
   expect(only("read_up_to", client.takeSent())).toMatchObject([{ id: "bob.5" }]);
   expect(client.lobby).toMatchObject({
-    following: true,
-    newMessagesBelow: 0,
-    jumpTarget: null,
-    hasJumped: false,
-    jumpedTo: null,
-    readUpTo: null,
+    reading: {
+      following: true,
+      newMessagesBelow: 0,
+      jumpTarget: null,
+      mode: "reading",
+      jumpedTo: null,
+      readUpTo: null,
+    },
   });
 });
 
@@ -144,15 +147,14 @@ test("a covered room is read when it is uncovered, and its New line goes afterwa
   client.post(1, { text: "@mia" });
   client.run(onMessagesSeen, "bob.1", "bob.1");
   client.run(removeSeenLine, "lobby");
-  expect([readsOf(client), client.lobby.firstUnread]).toEqual([[], "bob.1"]);
+  expect([readsOf(client), client.lobby.reading.firstUnread]).toEqual([[], "bob.1"]);
   client.run(onRoomCovered, false);
   client.run(removeSeenLine, "lobby");
   expect(client.lobby).toMatchObject({
     unread: 0,
     mentions: 0,
-    arrivals: [],
-    newMessagesBelow: 0,
-    firstUnread: null,
+    counting: { arrivals: [] },
+    reading: { newMessagesBelow: 0, firstUnread: null },
   });
 });
 
@@ -162,10 +164,10 @@ test("a room that another device marks as unread stays so, until the user marks 
   client.node.room("lobby").readSeq = 1;
   client.receive({ type: "unread_changed", room: "lobby" });
   client.settle();
-  expect(client.lobby).toMatchObject({ unread: 1, isHeldUnread: true });
+  expect(client.lobby).toMatchObject({ unread: 1, reading: { mode: "held" } });
   client.run(markAsRead, "lobby");
   expect(client.state.rooms).toMatchObject([
-    { unread: 0, isHeldUnread: false, firstUnread: null, countedFromTs: null },
+    { unread: 0, reading: { mode: "reading", firstUnread: null }, counting: { countedFromTs: null } },
     { unread: 1 },
   ]);
 });
@@ -177,14 +179,15 @@ test("a busy room sends one read marker a second", () => {
   ]);
 });
 
-test.each<Partial<Room>>([
+test.each<{ isCopy?: boolean; reading?: Partial<Reading> }>([
   { isCopy: true },
-  { isHeldUnread: true },
-  { jumpTarget: "bob.9" },
-  { readUpTo: { id: "bob.8", ts: 8000, isPending: false } },
+  { reading: { mode: "held" } },
+  { reading: { jumpTarget: "bob.9" } },
+  { reading: { readUpTo: { id: "bob.8", ts: 8000, isPending: false } } },
 ])("nothing on the screen is read in a room with %j", (fields) => {
   const client = inBacklog();
-  Object.assign(client.lobby, fields);
+  client.lobby.isCopy = fields.isCopy ?? false;
+  Object.assign(client.lobby.reading, fields.reading);
   for (const [first, last] of [
     [1, 5],
     [0, 5],
@@ -216,9 +219,9 @@ test.each<[string, (client: TestClient) => unknown]>([
   const client = inBacklog();
   client.run(onMessagesSeen, "bob.1", "bob.5");
   client.run(markAsUnread, "bob.1");
-  expect(client.lobby).toMatchObject({ isHeldUnread: true, readUpTo: null });
+  expect(client.lobby).toMatchObject({ reading: { mode: "held", readUpTo: null } });
   act(client);
-  expect(client.lobby.isHeldUnread).toBe(false);
+  expect(isHeld(client.lobby)).toBe(false);
 });
 
 test.each([
@@ -234,7 +237,7 @@ test.each([
     client.dispatch({ type: "focused", on });
   }
   client.post(1, { ts });
-  expect(client.lobby.firstUnread).toBe(line);
+  expect(client.lobby.reading.firstUnread).toBe(line);
 });
 
 test.each([
@@ -245,7 +248,10 @@ test.each([
   client.dispatch({ type: "visible", on: false });
   for (let n = 1; n <= count; n++) client.post(n);
   client.dispatch({ type: "visible", on: true });
-  expect(client.lobby).toMatchObject({ unread, isQuietJump: unread > 0, following: unread === 0 });
+  expect(client.lobby).toMatchObject({
+    unread,
+    reading: { isQuietJump: unread > 0, following: unread === 0 },
+  });
 });
 
 test("a mention that the user sees arrive updates the open list of mentions, and gets a line if it is a reply", () => {

@@ -24,22 +24,22 @@ import { hasPendingRequest, type UpdateContext } from "../model/updateContext";
 import { coversAll, coversMessage, merge } from "../model/versionVector";
 import { recountThreads } from "../model/attention";
 import { isSentMessage } from "../model/timeline";
+import { isHeld } from "../model/readState";
 
 /** So many of the newest messages are on nearly every screen. */
 export const ALWAYS_IN_VIEW = 3;
 
 /** Returns whether the reader sees the room's newest message, and is not on the way to another one. */
 export function isReadingNewest({ state }: Pick<UpdateContext, "state">, room: Room): boolean {
+  const { mode, following } = room.reading;
   return (
     isWatched(state) &&
     !state.isRoomCovered &&
     state.current === room.name &&
-    room.following &&
-    !room.hasNewer &&
+    following &&
+    !room.history.hasNewer &&
     room.phase === "open" &&
-    !room.opensAtUnread &&
-    !room.isHeldUnread &&
-    !(room.hasJumped && room.unread > 0) &&
+    (mode === "reading" || (mode === "jumped" && room.unread === 0)) &&
     !hasPendingRequest(state, (request) => request.kind === "around" && request.room === room.name)
   );
 }
@@ -59,25 +59,29 @@ export function countUnread(context: UpdateContext, room: Room, message: WireMes
   const { id, ts, origin, seq } = message;
   if (!canBeUnread(context.state, message)) return;
   if (isReadingNewest(context, room)) {
-    if (message.reply_to) room.liveRepliesFrom ??= ts;
+    if (message.reply_to) room.reading.liveRepliesFrom ??= ts;
     recordSeen(context, room);
     if (context.state.panel === "mentions" && isMention(context.state, room, message))
       context.state.notificationCount++;
     if (wasMissed(context.state, ts)) {
-      const line = findMessage(room, room.firstUnread ?? "");
-      if (!line || !wasMissed(context.state, line.ts)) room.firstUnread = id;
+      const line = findMessage(room, room.reading.firstUnread ?? "");
+      if (!line || !wasMissed(context.state, line.ts)) room.reading.firstUnread = id;
     }
     return;
   }
   if (isLeftToThread(context.state, room, message)) {
-    room.hasUnseenReplies = room.mayHaveUnreadReplies = true;
+    room.readMarker.hasUnseenReplies = room.readMarker.mayHaveUnreadReplies = true;
     return;
   }
-  if (ts >= room.newestTs && room.name === context.state.current) room.newMessagesBelow++;
-  if (coversMessage(room.counted, message) || room.arrivals.some((arrival) => arrival.id === id)) return;
+  if (ts >= room.history.newestTs && room.name === context.state.current) room.reading.newMessagesBelow++;
+  if (
+    coversMessage(room.counting.counted, message) ||
+    room.counting.arrivals.some((arrival) => arrival.id === id)
+  )
+    return;
   const arrival = { id, origin, seq, ts, isMention: isMention(context.state, room, message) };
-  if (room.unread === 0 || room.firstUnread === null) room.firstUnread = id;
-  if (room.arrivals.length < UNREAD_MAX) room.arrivals.push(arrival);
+  if (room.unread === 0 || room.reading.firstUnread === null) room.reading.firstUnread = id;
+  if (room.counting.arrivals.length < UNREAD_MAX) room.counting.arrivals.push(arrival);
   room.unread = Math.min(UNREAD_MAX, room.unread + 1);
   if (arrival.isMention) room.mentions = Math.min(UNREAD_MAX, room.mentions + 1);
   if (context.state.attention.replies.includes(id)) countFollowedReply(context.state, room, id);
@@ -85,11 +89,11 @@ export function countUnread(context: UpdateContext, room: Room, message: WireMes
 
 /** Corrects the counts, if the web app has added a message to them before it knew that the user follows its thread. */
 export function countFollowedReply(state: State, room: Room, id: string): void {
-  const arrival = room.arrivals.find((one) => one.id === id);
+  const arrival = room.counting.arrivals.find((one) => one.id === id);
   if (!arrival || arrival.isInThread || (!arrival.isMention && foldsRepliesIn(state, room))) return;
   if (!arrival.isMention) room.mentions = Math.min(UNREAD_MAX, room.mentions + 1);
   arrival.isMention = arrival.isInThread = true;
-  room.mentionsInThreads++;
+  room.counting.mentionsInThreads++;
 }
 
 export function canBeUnread(
@@ -101,25 +105,26 @@ export function canBeUnread(
 
 /** Shows the node's counts, plus the messages that have arrived since. `since` covers what the node has counted. */
 export function setCounts(state: State, room: Room, entry: RoomUnread, since: Vector): void {
-  const arrivals = room.arrivals.filter((one) => !coversMessage(since, one));
-  room.counted = since;
-  room.mayHaveUnreadReplies ||= entry.mentions > 0 || entry.has_folded === true;
-  room.countedFromTs = entry.first?.ts ?? null;
-  room.arrivals = arrivals;
+  const arrivals = room.counting.arrivals.filter((one) => !coversMessage(since, one));
+  room.counting.counted = since;
+  room.readMarker.mayHaveUnreadReplies ||= entry.mentions > 0 || entry.has_folded === true;
+  room.counting.countedFromTs = entry.first?.ts ?? null;
+  room.counting.arrivals = arrivals;
   room.unread = Math.min(UNREAD_MAX, entry.count + arrivals.length);
   room.mentions = Math.min(UNREAD_MAX, entry.mentions + arrivals.filter((one) => one.isMention).length);
-  room.mentionsInThreads = (entry.in_threads ?? 0) + arrivals.filter((one) => one.isInThread).length;
+  room.counting.mentionsInThreads = (entry.in_threads ?? 0) + arrivals.filter((one) => one.isInThread).length;
   const first = entry.first?.id ?? arrivals[0]?.id ?? null;
-  room.oldestUnread = first;
+  room.counting.oldestUnread = first;
   // The "New" line of the current room stays while the user reads on, and after they have read the room.
-  if ((first !== null && room.readUpTo === null) || room.name !== state.current) room.firstUnread = first;
+  if ((first !== null && room.reading.readUpTo === null) || room.name !== state.current)
+    room.reading.firstUnread = first;
 }
 
 /** Marks the room as read if its newest message is in view. */
 export function markRead(context: UpdateContext, room: Room): void {
   if (!isReadingNewest(context, room)) return;
   // A room that was marked as unread needs a `read` even if the marker does not move.
-  if (room.unread > 0) room.readMarker = {};
+  if (room.unread > 0) room.readMarker.covered = {};
   clearCounts(room);
   recordSeen(context, room);
 }
@@ -127,29 +132,30 @@ export function markRead(context: UpdateContext, room: Room): void {
 export function clearCounts(room: Room): void {
   room.unread = 0;
   room.mentions = 0;
-  room.mentionsInThreads = 0;
-  room.countedFromTs = null;
-  room.readUpTo = null;
-  room.newMessagesBelow = 0;
-  if (room.arrivals.length > 0) room.arrivals = [];
+  room.counting.mentionsInThreads = 0;
+  room.counting.countedFromTs = null;
+  room.reading.readUpTo = null;
+  room.reading.newMessagesBelow = 0;
+  if (room.counting.arrivals.length > 0) room.counting.arrivals = [];
 }
 
 /** Records that the user has seen all received events of the room. The read marker is sent later. */
 function recordSeen({ state }: UpdateContext, room: Room): void {
-  room.seenEvents = { ...room.since };
-  room.hasUnseenReplies = false;
-  room.seenId =
+  room.readMarker.seenEvents = { ...room.history.since };
+  room.readMarker.hasUnseenReplies = false;
+  room.readMarker.seenId =
     room.timeline.findLast((item): item is Message => isSentMessage(item) && !item.deleted)?.id ?? null;
   // The `since` of a direct conversation covers only the logs of its loaded messages.
-  if (isDirect(room.name) && room.catchUpPages === null) merge(room.seenEvents, room.counted);
-  room.readBeforeRequest = state.nextRequestId;
-  room.isReadPending = true;
+  if (isDirect(room.name) && room.history.catchUpPages === null)
+    merge(room.readMarker.seenEvents, room.counting.counted);
+  room.readMarker.readBeforeRequest = state.nextRequestId;
+  room.readMarker.isPending = true;
 }
 
 export function onScrolled(context: UpdateContext, name: string, following: boolean): void {
   const room = findRoom(context.state, name);
   if (!room || (room.phase !== "open" && !room.isCopy)) return;
-  room.following = following && !room.hasNewer;
+  room.reading.following = following && !room.history.hasNewer;
   markRead(context, room);
 }
 
@@ -172,9 +178,14 @@ export function onWatchedChanged(
   const room = currentRoom(state);
   if (!room) return;
   // Messages that came during the absence count until the user has scrolled past them.
-  const hasMissed = !wasWatched && room.unread > ALWAYS_IN_VIEW && findMessage(room, room.firstUnread ?? "");
+  const hasMissed =
+    !wasWatched && room.unread > ALWAYS_IN_VIEW && findMessage(room, room.reading.firstUnread ?? "");
   if (hasMissed && isReadingNewest(context, room))
-    Object.assign(room, { following: false, jumpTarget: room.firstUnread, isQuietJump: true });
+    Object.assign(room.reading, {
+      following: false,
+      jumpTarget: room.reading.firstUnread,
+      isQuietJump: true,
+    });
   markRead(context, room);
 }
 
@@ -189,48 +200,49 @@ export function noticeSleep({ state, now }: UpdateContext): void {
 export function tickReadMarkers(context: UpdateContext): void {
   if (context.state.connection.phase !== "up") return;
   for (const room of context.state.rooms)
-    if (context.now - room.readSentAt >= READ_MARKER_EVERY_MS) sendReadMarker(context, room);
+    if (context.now - room.readMarker.sentAt >= READ_MARKER_EVERY_MS) sendReadMarker(context, room);
 }
 
 export function sendReadMarker(context: UpdateContext, room: Room): void {
-  if (room.catchUpPages !== null || room.retryJoinAt !== null) return;
-  if (room.isReadPending) sendSeenEvents(context, room);
-  if (!room.readUpTo?.isPending) return;
-  room.readUpTo.isPending = false;
-  sendReadUpTo(context, room, room.readUpTo.id);
+  if (room.history.catchUpPages !== null || room.retryJoinAt !== null) return;
+  if (room.readMarker.isPending) sendSeenEvents(context, room);
+  if (!room.reading.readUpTo?.isPending) return;
+  room.reading.readUpTo.isPending = false;
+  sendReadUpTo(context, room, room.reading.readUpTo.id);
 }
 
 function sendSeenEvents(context: UpdateContext, room: Room): void {
   const { attention } = context.state;
-  room.isReadPending = false;
+  room.readMarker.isPending = false;
   // Messages that arrived after the user looked away must stay unread. If nothing is unread, the marker also covers
   // later edits and reactions, because other clients count a room as read only if the marker covers everything.
-  const read = { ...room.seenEvents };
-  const hasSeenAll = room.unread === 0 && !room.hasUnseenReplies;
-  if (hasSeenAll) merge(read, room.since);
-  if (coversAll(room.readMarker, read)) return;
-  room.readSentAt = context.now;
-  merge(room.readMarker, read);
+  const read = { ...room.readMarker.seenEvents };
+  const hasSeenAll = room.unread === 0 && !room.readMarker.hasUnseenReplies;
+  if (hasSeenAll) merge(read, room.history.since);
+  if (coversAll(room.readMarker.covered, read)) return;
+  room.readMarker.sentAt = context.now;
+  merge(room.readMarker.covered, read);
   // `read` would also cover the replies that the room hides.
-  const passesReplies = room.mayHaveUnreadReplies && foldsRepliesIn(context.state, room);
-  if (hasSeenAll) room.mayHaveUnreadReplies = false;
-  if (passesReplies && room.seenId !== null) return sendReadUpTo(context, room, room.seenId);
+  const passesReplies = room.readMarker.mayHaveUnreadReplies && foldsRepliesIn(context.state, room);
+  if (hasSeenAll) room.readMarker.mayHaveUnreadReplies = false;
+  if (passesReplies && room.readMarker.seenId !== null)
+    return sendReadUpTo(context, room, room.readMarker.seenId);
   context.request({ type: "read", room: room.name, since: read }, { kind: "other" });
   recountThreads(attention, room.name);
 }
 
 function sendReadUpTo(context: UpdateContext, room: Room, id: string): void {
   const { name } = room;
-  room.readSentAt = context.now;
+  room.readMarker.sentAt = context.now;
   const folded = foldsRepliesIn(context.state, room) ? { folded: true } : {};
   context.ask({ type: "read_up_to", room: name, id, ...folded }, (answer, { state }) => {
     const room = findRoom(state, name);
     if (!room || answer?.type === "done") return;
-    room.mayHaveUnreadReplies = true;
+    room.readMarker.mayHaveUnreadReplies = true;
     if (answer && !TRANSIENT_ERRORS.has(answer.code)) return;
-    room.readMarker = {};
-    if (room.readUpTo?.id === id) room.readUpTo.isPending = true;
-    else room.isReadPending ||= room.unread === 0 || (room.seenId === id && !room.isHeldUnread);
+    room.readMarker.covered = {};
+    if (room.reading.readUpTo?.id === id) room.reading.readUpTo.isPending = true;
+    else room.readMarker.isPending ||= room.unread === 0 || (room.readMarker.seenId === id && !isHeld(room));
   });
 }
 
@@ -239,7 +251,7 @@ export function onRead(context: UpdateContext, frame: Frame<"read">): void {
   const room = findRoom(context.state, frame.room);
   if (!room) return;
   recountThreads(context.state.attention, room.name);
-  if (!coversAll(room.readMarker, frame.since)) context.state.alerts.usedElsewhereAt = context.now;
-  merge(room.readMarker, frame.since);
+  if (!coversAll(room.readMarker.covered, frame.since)) context.state.alerts.usedElsewhereAt = context.now;
+  merge(room.readMarker.covered, frame.since);
   if (room.unread > 0 || context.state.counts.isAsking) recount(context.state, room.name);
 }

@@ -51,7 +51,7 @@ export function holdTargets(state: State): void {
   for (const room of [currentRoom(state), state.thread]) {
     if (!room || room.draft.targets || messageTextOf(room.draft.text) !== null) continue;
     if (room.phase !== "open" && room.timeline.length === 0) continue;
-    if (findMessage(room, room.jumpedTo ?? "")?.deleted) room.jumpedTo = null;
+    if (findMessage(room, room.reading.jumpedTo ?? "")?.deleted) room.reading.jumpedTo = null;
     const newest = (kind: TargetKind): string | undefined =>
       room.timeline.findLast(
         (item): item is Message => item.kind === "message" && fits(state, room, item, kind),
@@ -68,7 +68,7 @@ export function commandTarget(state: State, room: Room): Message | undefined {
   const { text, replyTo, targets } = room.draft;
   const kind = targets && targetKindOf(text);
   if (!kind) return undefined;
-  const chosen = findMessage(room, replyTo ?? room.jumpedTo ?? "");
+  const chosen = findMessage(room, replyTo ?? room.reading.jumpedTo ?? "");
   if (chosen && (chosen.deleted || fits(state, room, chosen, kind))) return chosen;
   return replyTo === null ? findMessage(room, targets[kind] ?? "") : undefined;
 }

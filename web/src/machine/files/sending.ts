@@ -43,7 +43,7 @@ export function showProblem(context: UpdateContext, room: Room, text: string): v
 /** Empties the draft and sends the message. A text that does not fit beside the links goes first, by itself. */
 export function sendWithFiles(context: UpdateContext, room: Room, message: MessageWithFiles): void {
   const { nonce, text, links, uploadedAt } = message;
-  const composer = findComposer(context.state, room) ?? { ...room };
+  const composer = findComposer(context.state, room) ?? { ...room, reading: { ...room.reading } };
   composer.note = null;
   const broadcast = composer.draft.isBroadcast && { isBroadcast: true };
   const replyTo = takeDraft(context, composer);

@@ -28,7 +28,7 @@ describe("catching up with missed events", () => {
       deleted: true,
     });
     client.receive({ type: "topic", room: "lobby", topic: "t", user: "bob", ts: 9, origin: ORIGIN, seq: 6 });
-    expect(client.lobby.since).toEqual({ [ORIGIN]: 6, "n2-bbbb3333": 7 });
+    expect(client.lobby.history.since).toEqual({ [ORIGIN]: 6, "n2-bbbb3333": 7 });
   });
 
   test("the acknowledgement of a sent message does not advance `since`", () => {
@@ -44,7 +44,7 @@ describe("catching up with missed events", () => {
       seq: 9,
       copies: 1,
     });
-    expect(client.lobby.since).toEqual({ [ORIGIN]: 3 });
+    expect(client.lobby.history.since).toEqual({ [ORIGIN]: 3 });
   });
 
   test("after a reconnect, the client requests the events after `since`, page by page", () => {
@@ -58,16 +58,16 @@ describe("catching up with missed events", () => {
     // A new message arrives while the web app still lacks earlier ones. The web app shows it, but must not advance `since`.
     // The web app requests only the events after `since`, so it would never get the earlier messages.
     client.receive(newMessageFrame(9));
-    expect(client.lobby.since).toEqual({ [ORIGIN]: 5 });
+    expect(client.lobby.history.since).toEqual({ [ORIGIN]: 5 });
     expect(client.texts()).toEqual(["m1", "m2", "m3", "m4", "m5", "m9"]);
     client.receive(historyPage(first, wireMessages(6, 8), 8, true));
     const [second] = client.takeSent();
     expect(second).toMatchObject({ type: "history", since: { [ORIGIN]: 8 } });
     client.receive(historyPage(second, [wireMessage(9)], 9, false));
     expect(client.texts()).toEqual(["m1", "m2", "m3", "m4", "m5", "m6", "m7", "m8", "m9"]);
-    expect(client.lobby.catchUpPages).toBeNull();
+    expect(client.lobby.history.catchUpPages).toBeNull();
     client.receive(newMessageFrame(10));
-    expect(client.lobby.since).toEqual({ [ORIGIN]: 10 });
+    expect(client.lobby.history.since).toEqual({ [ORIGIN]: 10 });
   });
 
   test("hundreds of missed messages and one that was written offline appear once, and in order", () => {
@@ -120,7 +120,7 @@ describe("catching up with missed events", () => {
     client.loseConnection();
     client.connect("join");
     client.receive(newMessageFrame(9));
-    expect(client.lobby.since).toEqual({ [ORIGIN]: 3 });
+    expect(client.lobby.history.since).toEqual({ [ORIGIN]: 3 });
     client.loseConnection();
     expect(client.connect("join").find((frame) => frame.type === "join")).toMatchObject({
       since: { [ORIGIN]: 3 },
@@ -137,10 +137,10 @@ describe("catching up with missed events", () => {
     client.receive(historyPage(request, reacted.slice(200), 600, false));
     expect(client.messages().filter((message) => message.reactions["👍"]?.length === 1)).toHaveLength(300);
     expect(client.messages()).toHaveLength(300);
-    expect([client.takeSent().filter((frame) => frame.type === "history"), client.lobby.since]).toEqual([
-      [],
-      { [ORIGIN]: 600 },
-    ]);
+    expect([
+      client.takeSent().filter((frame) => frame.type === "history"),
+      client.lobby.history.since,
+    ]).toEqual([[], { [ORIGIN]: 600 }]);
   });
 
   test("a client that has missed too many events loads the newest messages instead", () => {
@@ -159,7 +159,9 @@ describe("catching up with missed events", () => {
     expect(request).not.toHaveProperty("since");
     client.receive(roomFrame(request?.re, wireMessages(9951, 10_000), { more: true }));
     expect(client.messages()).toHaveLength(50);
-    expect(client.lobby).toMatchObject({ since: { [ORIGIN]: 10_000 }, hasOlder: true, catchUpPages: null });
+    expect(client.lobby).toMatchObject({
+      history: { since: { [ORIGIN]: 10_000 }, hasOlder: true, catchUpPages: null },
+    });
   });
 
   test("after a `gap` frame, the client loads the newest messages", () => {
@@ -211,14 +213,14 @@ describe("after the machine has slept with the tab open", () => {
     const [next] = client.takeSent().filter((frame) => frame.type === "history");
     client.receive(historyPage(next, [written(6, sleptAt + 6000)], 6, false));
     client.receive({ type: "new_message", ...written(7, client.now) });
-    expect(client.lobby).toMatchObject({ firstUnread: "bob.4", unread: 0 });
+    expect(client.lobby).toMatchObject({ unread: 0, reading: { firstUnread: "bob.4" } });
   });
 
   test("a missed message gets the `New` line even if the connection has survived", () => {
     const { client, sleptAt } = wakingClient();
     client.receive({ type: "new_message", ...written(4, sleptAt + 1000) });
     client.receive({ type: "new_message", ...written(5, sleptAt + 2000) });
-    expect(client.lobby).toMatchObject({ firstUnread: "bob.4", unread: 0 });
+    expect(client.lobby).toMatchObject({ unread: 0, reading: { firstUnread: "bob.4" } });
   });
 
   test("a wrong clock of the browser does not make new messages count as missed", () => {
@@ -236,8 +238,8 @@ describe("after the machine has slept with the tab open", () => {
     const join = client.connect("join").find((frame) => frame.type === "join");
     client.receive(roomFrame(join?.re, []));
     client.receive({ type: "new_message", ...written(4, client.now - hour) });
-    expect(client.lobby.firstUnread).toBeNull();
+    expect(client.lobby.reading.firstUnread).toBeNull();
     client.receive({ type: "new_message", ...written(5, sleptAt + 1000 - hour) });
-    expect(client.lobby.firstUnread).toBe("bob.5");
+    expect(client.lobby.reading.firstUnread).toBe("bob.5");
   });
 });

@@ -97,10 +97,7 @@ test.each(["hi", "/me waves", "/urgent @bob help", "/reply yes"])(
     client.run(jumpToMessage, "lobby", "bob.2");
     client.submitText(line, "n1");
     expect(client.lobby).toMatchObject({
-      following: true,
-      hasJumped: false,
-      jumpTarget: null,
-      jumpedTo: null,
+      reading: { following: true, mode: "reading", jumpTarget: null, jumpedTo: null },
     });
   },
 );
@@ -227,9 +224,10 @@ test("a waiting reaction affects only the same emoji of the same message", () =>
 test("a message ends the note and the New line", () => {
   const client = start();
   client.run(changeDraft, "hi");
-  Object.assign(client.lobby, { note: infoNote("note"), firstUnread: "bob.2" });
+  client.lobby.note = infoNote("note");
+  client.lobby.reading.firstUnread = "bob.2";
   client.run(submitDraft, "n1");
-  expect(client.lobby).toMatchObject({ note: null, firstUnread: null });
+  expect(client.lobby).toMatchObject({ note: null, reading: { firstUnread: null } });
   client.submitText("/who", "n2");
   client.answer();
   expect(client.lobby.note?.tone).toBe("info");

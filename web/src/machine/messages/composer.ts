@@ -21,6 +21,7 @@ import {
 import { findMessage } from "../model/mergeMessages";
 import { refreshRooms } from "../model/roomListAge";
 import type { UpdateContext } from "../model/updateContext";
+import { isOpening } from "../model/readState";
 
 /**
  * Returns the message text for what the user typed, or null for a command such as `/help`. A doubled slash escapes the
@@ -118,7 +119,7 @@ export function takeDraft(context: UpdateContext, room: Room): string | null {
   room.typingSentAt = 0;
   // A reply from a thread leaves the reader's position in the room as it is.
   if (room.threadId === null) goToNewest(context, room);
-  if (!room.opensAtUnread) room.firstUnread = null;
+  if (!isOpening(room)) room.reading.firstUnread = null;
   return replyTo;
 }
 

@@ -13,6 +13,7 @@ import { goToNewest, requestNewer, requestOlder, reopen } from "./history";
 import { jumpInRoom, showUnreadOrRead } from "./jumpInRoom";
 import { openInBackground } from "../rooms/roomNotices";
 import type { Room } from "../model/room";
+import { isOpening } from "../model/readState";
 
 function inTheMiddle(): TestClient {
   const client = TestClient.member(wireMessages(1, 700));
@@ -57,7 +58,7 @@ test.each([
     const client = TestClient.inLobby([1, 2, 2, 3].map((ts, at) => wireMessage(at + 1, { ts })));
     client.submitText("unsent", "n1");
     for (const kept of [0, 5, 9]) trim(client.lobby, kept);
-    expect(client.lobby).toMatchObject({ hasOlder: false, hasNewer: false });
+    expect(client.lobby).toMatchObject({ history: { hasOlder: false, hasNewer: false } });
     trim(client.lobby, count);
     expect(client.texts()).toEqual(texts);
   },
@@ -71,7 +72,7 @@ test.each<[string, Handler<[]>, string[]]>([
   client.run(jumpToMessage, "lobby", "bob.5");
   client.run(act);
   client.answer();
-  expect([range(client), client.lobby.jumpTarget === "bob.5"]).toEqual([loaded, false]);
+  expect([range(client), client.lobby.reading.jumpTarget === "bob.5"]).toEqual([loaded, false]);
 });
 
 test("a room that is read opens at its end again, and a jump needs a connection", () => {
@@ -97,7 +98,7 @@ test.each([
   client.node.room("lobby").membership = "member";
   client.node.refuse("history", code);
   client.startAsMember();
-  expect([client.lobby.unread, client.lobby.opensAtUnread, client.toasts()]).toEqual([
+  expect([client.lobby.unread, isOpening(client.lobby), client.toasts()]).toEqual([
     unread,
     unread > 0,
     toasts,
@@ -153,7 +154,7 @@ test.each([
     client.node.override("history", ({ type, room }) => ({ type, room, messages, more: true }));
     client.run(inCurrentRoom, request);
     client.answer();
-    expect(client.lobby[flag]).toBe(messages.length > 0);
+    expect(client.lobby.history[flag]).toBe(messages.length > 0);
   }
 });
 
@@ -207,7 +208,7 @@ test("a catch-up starts again after a temporary error, and ends when it makes no
   client.node.refuse("history", "rate_limited");
   client.run(inCurrentRoom, joinRoom);
   client.answer();
-  expect(client.room()).toMatchObject({ catchUpPages: null, phase: "open" });
+  expect(client.room()).toMatchObject({ phase: "open", history: { catchUpPages: null } });
   client.node.override("history", ({ type, room }) => ({ type, room, messages: [], more: true }));
   expect(client.settle(1000)).toMatchObject([{ type: "history", since: { [ORIGIN]: 1 } }]);
 });

@@ -41,6 +41,7 @@ import {
 import { advance, coversMessage } from "../model/versionVector";
 import { fromWire, changeOf } from "../model/wireMessages";
 import { alertFor } from "../attention/notifications";
+import { beginOpening, endOpening, isOpening } from "../model/readState";
 
 type HistoryRequest = Extract<PendingRequest, { kind: "history" }>;
 
@@ -60,7 +61,7 @@ export function requestOlder(context: UpdateContext, room: Room): void {
   const first = firstSent(room.timeline);
   if (
     room.isCopy ||
-    !room.hasOlder ||
+    !room.history.hasOlder ||
     !first ||
     context.state.connection.phase !== "up" ||
     isWindowChanging(context, room)
@@ -74,7 +75,12 @@ export function requestOlder(context: UpdateContext, room: Room): void {
 
 export function requestNewer(context: UpdateContext, room: Room): void {
   const last = lastSent(room.timeline);
-  if (!room.hasNewer || !last || context.state.connection.phase !== "up" || isWindowChanging(context, room))
+  if (
+    !room.history.hasNewer ||
+    !last ||
+    context.state.connection.phase !== "up" ||
+    isWindowChanging(context, room)
+  )
     return;
   context.request(
     { type: "history", room: room.name, after: last.ts, limit: PAGE_MESSAGES },
@@ -100,10 +106,10 @@ export function requestNewest(context: UpdateContext, room: Room): void {
  * batches, the web app gives up and loads the room's newest messages instead.
  */
 export function requestMissed(context: UpdateContext, room: Room): void {
-  if ((room.catchUpPages ?? 0) >= CATCH_UP_PAGES_MAX) return reopen(context, room);
-  room.catchUpPages ??= 0;
+  if ((room.history.catchUpPages ?? 0) >= CATCH_UP_PAGES_MAX) return reopen(context, room);
+  room.history.catchUpPages ??= 0;
   context.request(
-    { type: "history", room: room.name, since: { ...room.since }, limit: CATCH_UP_EVENTS },
+    { type: "history", room: room.name, since: { ...room.history.since }, limit: CATCH_UP_EVENTS },
     { kind: "history", room: room.name, mode: "missed", boundaryTs: 0 },
   );
 }
@@ -120,7 +126,7 @@ export function reopen(context: UpdateContext, room: Room): void {
       request.room === room.name &&
       (request.kind === "join" || request.kind === "history"),
   );
-  room.catchUpPages = null;
+  room.history.catchUpPages = null;
   recount(context.state, room.name);
   forgetThreads(room);
   if (isDirect(room.name)) return requestNewest(context, room);
@@ -141,23 +147,22 @@ export function onHistoryChanged(context: UpdateContext): void {
   context.state.linked = {};
   for (const room of context.state.rooms.filter(({ phase }) => phase === "open")) {
     room.pinChanges++;
-    room.opensAtUnread = room.name === context.state.current;
+    if (room.name === context.state.current) beginOpening(room);
+    else endOpening(room);
     if (room.name === context.state.current || isLoadingHistory(context, room)) reopen(context, room);
     else unloadRoom(context, room);
   }
 }
 
 export function goToNewest(context: UpdateContext, room: Room): void {
-  room.jumpedTo = null;
+  room.reading.jumpedTo = null;
   // Writing in a room does not mark messages as read that the web app is still waiting for.
-  if (room.opensAtUnread && room.unread > 0 && !findMessage(room, room.firstUnread ?? "")) return;
-  room.opensAtUnread = false;
-  room.isHeldUnread = false;
-  room.hasJumped = false;
-  room.jumpTarget = null;
+  if (isOpening(room) && room.unread > 0 && !findMessage(room, room.reading.firstUnread ?? "")) return;
+  room.reading.mode = "reading";
+  room.reading.jumpTarget = null;
   dropRequests(context.state, (request) => request.kind === "around" && request.room === room.name);
-  if (room.hasNewer) return requestNewest(context, room);
-  room.following = true;
+  if (room.history.hasNewer) return requestNewest(context, room);
+  room.reading.following = true;
   markRead(context, room);
 }
 
@@ -178,7 +183,7 @@ export function onHistory(context: UpdateContext, frame: Frame<"history">, reque
       applyRefresh(context, room, frame, request.boundaryTs);
       break;
     case "missed":
-      applyMissed(context, room, frame, frame.since ?? room.since);
+      applyMissed(context, room, frame, frame.since ?? room.history.since);
       break;
   }
   applyDeferred(context, room);
@@ -188,21 +193,21 @@ export function onHistory(context: UpdateContext, frame: Frame<"history">, reque
 function addOlder(room: Room, frame: Frame<"history">, boundaryTs: number): void {
   const first = firstSent(room.timeline);
   if (!first || first.ts > boundaryTs) return;
-  room.hasOlder = false;
+  room.history.hasOlder = false;
   mergeMessages(room, frame.messages.map(fromWire));
-  room.hasOlder = frame.more && frame.messages.length > 0;
+  room.history.hasOlder = frame.more && frame.messages.length > 0;
   if (room.timeline.length > SCROLLBACK_ITEMS_MAX) {
     trimNewest(room, SCROLLBACK_ITEMS_KEPT);
-    if (room.hasNewer) room.following = false;
+    if (room.history.hasNewer) room.reading.following = false;
   }
 }
 
 function addNewer(room: Room, frame: Frame<"history">, boundaryTs: number): void {
   const last = lastSent(room.timeline);
   if (!last || last.ts < boundaryTs) return;
-  room.hasNewer = false;
+  room.history.hasNewer = false;
   mergeMessages(room, frame.messages.map(fromWire));
-  room.hasNewer = frame.more && frame.messages.length > 0;
+  room.history.hasNewer = frame.more && frame.messages.length > 0;
   if (room.timeline.length > SCROLLBACK_ITEMS_MAX) trimOldest(room, SCROLLBACK_ITEMS_KEPT);
 }
 
@@ -212,9 +217,9 @@ function openNewest(context: UpdateContext, room: Room, frame: Frame<"history">)
   if (!isDirect(room.name)) return;
   // A direct conversation has no `join` response from which to take `since`, the version vector of the received events.
   // So the web app computes `since` from the loaded messages.
-  if (opening) room.since = {};
-  room.catchUpPages = isLoadingHistory(context, room) ? room.catchUpPages : null;
-  for (const message of frame.messages) advance(room.since, message.origin, message.seq);
+  if (opening) room.history.since = {};
+  room.history.catchUpPages = isLoadingHistory(context, room) ? room.history.catchUpPages : null;
+  for (const message of frame.messages) advance(room.history.since, message.origin, message.seq);
 }
 
 /** Applies events that the web app missed while it was disconnected, and requests the next ones if there are more. */
@@ -229,19 +234,19 @@ export function applyMissed(
     addToThreads(context.state, room, fromWire(message));
     if (result !== "new" && result !== "outside") continue;
     // The user may have read the message on another device meanwhile.
-    if (coversMessage(room.readMarker, message)) continue;
+    if (coversMessage(room.readMarker.covered, message)) continue;
     countUnread(context, room, message);
     if (!context.state.attention.mentioned.includes(message.id)) alertFor(context, room, message, false);
   }
   for (const update of updates ?? []) changeMessage(context, room, update.id, changeOf(update));
-  const before = JSON.stringify(room.since);
-  room.since = since;
+  const before = JSON.stringify(room.history.since);
+  room.history.since = since;
   const stuck = messages.length === 0 && JSON.stringify(since) === before;
   if (!more || stuck) {
-    room.catchUpPages = null;
+    room.history.catchUpPages = null;
     return;
   }
-  room.catchUpPages = (room.catchUpPages ?? 0) + 1;
+  room.history.catchUpPages = (room.history.catchUpPages ?? 0) + 1;
   requestMissed(context, room);
 }
 
@@ -249,14 +254,17 @@ export function applyMissed(
 export function fillRoom(context: UpdateContext, room: Room, messages: WireMessage[], more: boolean): void {
   room.phase = "open";
   room.isCopy = false;
-  room.mayHaveUnreadReplies ||= messages.some(({ reply_to }) => reply_to);
-  room.refreshAt = null;
+  room.readMarker.mayHaveUnreadReplies ||= messages.some(({ reply_to }) => reply_to);
+  room.history.refreshAt = null;
   room.timeline = Timeline.of(messages.map(fromWire));
-  room.hasOlder = more;
-  room.hasNewer = false;
-  room.following = true;
-  room.newMessagesBelow = 0;
-  room.newestTs = messages.reduce((newest, message) => Math.max(newest, message.ts), room.newestTs);
+  room.history.hasOlder = more;
+  room.history.hasNewer = false;
+  room.reading.following = true;
+  room.reading.newMessagesBelow = 0;
+  room.history.newestTs = messages.reduce(
+    (newest, message) => Math.max(newest, message.ts),
+    room.history.newestTs,
+  );
   for (const message of unsentMessages(context.state, room.name)) {
     const known = messages.some((stored) => stored.nonce === message.nonce && stored.uid === message.uid);
     if (!known) insert(room, message);
@@ -269,8 +277,8 @@ export function fillRoom(context: UpdateContext, room: Room, messages: WireMessa
  */
 export function showAround(context: UpdateContext, room: Room, messages: WireMessage[]): void {
   fillRoom(context, room, messages, true);
-  room.hasNewer = true;
-  room.following = false;
+  room.history.hasNewer = true;
+  room.reading.following = false;
 }
 
 /**
@@ -279,8 +287,8 @@ export function showAround(context: UpdateContext, room: Room, messages: WireMes
  */
 export function applyDeferred(context: UpdateContext, room: Room): void {
   if (isLoadingHistory(context, room)) return;
-  const changes = deepCopy(room.deferred);
-  if (changes.length > 0) room.deferred = [];
+  const changes = deepCopy(room.history.deferred);
+  if (changes.length > 0) room.history.deferred = [];
   for (const change of changes) {
     if (change.type === "message") mergeMessage(room, change.message, false);
     else applyUpdate(room, change.id, change.change);

@@ -7,6 +7,7 @@ import { markRead } from "../attention/unread";
 import { findMessage } from "../model/mergeMessages";
 import type { Room } from "../model/state";
 import { dropRequests, hasPendingRequest, type UpdateContext } from "../model/updateContext";
+import { endOpening, isOpening } from "../model/readState";
 
 export function jumpInRoom(context: UpdateContext, room: Room, id: string, isQuiet = false): void {
   const { state } = context;
@@ -31,11 +32,11 @@ export function jumpInRoom(context: UpdateContext, room: Room, id: string, isQui
 }
 
 export function setJump(room: Room, id: string, isQuiet: boolean): void {
-  room.opensAtUnread = false;
-  room.following = false;
-  room.jumpTarget = id;
-  room.isQuietJump = isQuiet;
-  room.jumpedTo = isQuiet ? null : id;
+  endOpening(room);
+  room.reading.following = false;
+  room.reading.jumpTarget = id;
+  room.reading.isQuietJump = isQuiet;
+  room.reading.jumpedTo = isQuiet ? null : id;
 }
 
 /**
@@ -44,14 +45,14 @@ export function setJump(room: Room, id: string, isQuiet: boolean): void {
  */
 export function showUnreadOrRead(context: UpdateContext, room: Room): void {
   const { current, counts, connection } = context.state;
-  if (room.opensAtUnread && room.name === current) {
+  if (isOpening(room) && room.name === current) {
     if (room.phase !== "open" || !counts.hasAnswer || counts.awaitsFirst) return;
-    const first = room.unread > 0 ? room.firstUnread : null;
+    const first = room.unread > 0 ? room.reading.firstUnread : null;
     const canFetch =
       connection.phase === "up" &&
       !hasPendingRequest(context.state, (request) => request.kind === "around" && request.room === room.name);
-    // `opensAtUnread` keeps the room unread until its first unread message has arrived.
-    if (first === null) room.opensAtUnread = false;
+    // The mode `opening` keeps the room unread until its first unread message has arrived.
+    if (first === null) endOpening(room);
     else if (canFetch || findMessage(room, first)) jumpInRoom(context, room, first, true);
   }
   markRead(context, room);

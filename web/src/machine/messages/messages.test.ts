@@ -141,7 +141,7 @@ describe("the timeline", () => {
       });
     }
     expect(client.lobby.timeline.length).toBeLessThanOrEqual(SCROLLBACK_ITEMS_MAX);
-    expect(client.lobby.hasNewer).toBe(true);
+    expect(client.lobby.history.hasNewer).toBe(true);
     expect(client.texts()[0]).toBe("m1");
     const last = client.messages().at(-1);
     client.run(inCurrentRoom, requestNewer);
@@ -153,7 +153,7 @@ describe("the timeline", () => {
     for (let n = 51; n <= 5000; n++) client.receive(newMessageFrame(n));
     expect(client.lobby.timeline.length).toBeLessThanOrEqual(WINDOW_ITEMS_MAX);
     expect(client.texts().at(-1)).toBe("m5000");
-    expect(client.lobby).toMatchObject({ hasOlder: true, hasNewer: false });
+    expect(client.lobby).toMatchObject({ history: { hasOlder: true, hasNewer: false } });
   });
 
   test("below a reader who has scrolled up, the client keeps some new messages and counts the others", () => {
@@ -161,14 +161,14 @@ describe("the timeline", () => {
     client.run(onScrolled, "lobby", false);
     for (let n = 51; n <= 5000; n++) client.receive(newMessageFrame(n));
     expect(client.lobby.timeline.length).toBe(50 + BELOW_ITEMS_MAX);
-    expect(client.lobby).toMatchObject({ hasNewer: true, newMessagesBelow: 4950 });
+    expect(client.lobby).toMatchObject({ history: { hasNewer: true }, reading: { newMessagesBelow: 4950 } });
     client.run(inCurrentRoom, requestNewer);
     expect(client.takeSent()).toMatchObject([{ type: "history", after: (50 + BELOW_ITEMS_MAX) * 1000 }]);
   });
 
   test("a request for the newest messages replaces the loaded ones", () => {
     const client = TestClient.inLobby(wireMessages(1, 50));
-    client.lobby.hasNewer = true;
+    client.lobby.history.hasNewer = true;
     client.receive(newMessageFrame(900));
     expect(client.texts()).not.toContain("m900");
     client.run(inCurrentRoom, goToNewest);
@@ -184,10 +184,8 @@ describe("the timeline", () => {
     });
     expect(client.texts().at(-1)).toBe("m901");
     expect(client.lobby).toMatchObject({
-      hasOlder: true,
-      hasNewer: false,
-      following: true,
-      newMessagesBelow: 0,
+      history: { hasOlder: true, hasNewer: false },
+      reading: { following: true, newMessagesBelow: 0 },
     });
   });
 });

@@ -111,11 +111,11 @@ function addLiveMessage(
   room: Room,
   message: Message,
 ): ReturnType<typeof mergeMessage> {
-  const isScrolledUp = room.name === context.state.current && !room.following;
+  const isScrolledUp = room.name === context.state.current && !room.reading.following;
   const isFull =
-    room.newMessagesBelow >= BELOW_ITEMS_MAX ||
+    room.reading.newMessagesBelow >= BELOW_ITEMS_MAX ||
     room.timeline.length >= SCROLLBACK_ITEMS_MAX + BELOW_ITEMS_MAX;
-  if (isScrolledUp && isFull) room.hasNewer = true;
+  if (isScrolledUp && isFull) room.history.hasNewer = true;
   const result = mergeMessage(room, message, false);
   addToThreads(context.state, room, message, result);
   if (result === "outside") deferWhileLoading(context, room, { type: "message", message });
@@ -178,7 +178,7 @@ export function onMessageUpdate(context: UpdateContext, frame: Frame<"message_up
   const changesMention = (text: string) =>
     mayChangeMention(state, room, findMessage(room, frame.id)?.text, text);
   const mayMention = change.text !== undefined && changesMention(change.text);
-  if (room.unread > 0 ? change.deleted || mayMention : mayMention && room.mayHaveUnreadReplies)
+  if (room.unread > 0 ? change.deleted || mayMention : mayMention && room.readMarker.mayHaveUnreadReplies)
     recount(state, room.name);
   if (change.deleted || mayMention) recountThreads(state.attention, room.name);
   changeMessage(context, room, frame.id, change);
@@ -198,11 +198,11 @@ export function onTopic(context: UpdateContext, frame: Frame<"topic">): void {
  * web app is still loading missed events, because some earlier events are then missing.
  */
 function advanceSince(context: UpdateContext, room: Room, origin: string, seq: number): void {
-  if (room.phase !== "open" || room.catchUpPages !== null) return;
-  const isNewLog = !room.since[origin];
-  advance(room.since, origin, seq);
+  if (room.phase !== "open" || room.history.catchUpPages !== null) return;
+  const isNewLog = !room.history.since[origin];
+  advance(room.history.since, origin, seq);
   // Only an answer of the server drops retired logs from the vector.
-  if (isNewLog && Object.keys(room.since).length === SINCE_ORIGINS_LONG) requestMissed(context, room);
+  if (isNewLog && Object.keys(room.history.since).length === SINCE_ORIGINS_LONG) requestMissed(context, room);
 }
 
 /**
@@ -211,5 +211,5 @@ function advanceSince(context: UpdateContext, room: Room, origin: string, seq: n
  */
 function deferWhileLoading(context: UpdateContext, room: Room, change: DeferredChange): void {
   if (!isLoadingHistory(context, room)) return;
-  if (room.deferred.length < DEFERRED_MAX) room.deferred.push(change);
+  if (room.history.deferred.length < DEFERRED_MAX) room.history.deferred.push(change);
 }

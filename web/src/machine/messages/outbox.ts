@@ -99,7 +99,7 @@ export function flushOutbox(context: UpdateContext): void {
     entry.sentAt = context.now;
     if (entry.body.kind === "remind")
       entry.body.at = Math.round(Math.max(entry.body.at, nodeTime(state) + OVERDUE_REMINDER_US));
-    const newestTs = room?.newestTs ?? 0;
+    const newestTs = room?.history.newestTs ?? 0;
     context.request(toFrame(entry, newestTs), { kind: "outbox_entry", nonce: entry.nonce });
   }
 }

@@ -68,7 +68,7 @@ describe("after a move to another node", () => {
     // events, and only then counts m4 as unread.
     client.receive(historyResponse(request, [...wireMessages(1, 3), wireMessage(4)]));
     expect(client.texts()).toEqual(["m1", "m2", "m3"]);
-    expect(client.lobby).toMatchObject({ unread: 0, newMessagesBelow: 0, following: false });
+    expect(client.lobby).toMatchObject({ unread: 0, reading: { newMessagesBelow: 0, following: false } });
   });
 
   test("a refresh does not undo a deletion or a later edit", () => {

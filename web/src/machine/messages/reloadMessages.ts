@@ -21,7 +21,7 @@ import { forgetThreads } from "./threadUpdates";
 function scheduleRefresh(context: UpdateContext): void {
   const refreshAt = context.now + context.moment.random * REFRESH_WITHIN_MS;
   for (const room of context.state.rooms) {
-    if (room.phase === "open") room.refreshAt = refreshAt;
+    if (room.phase === "open") room.history.refreshAt = refreshAt;
     forgetThreads(room);
   }
 }
@@ -46,9 +46,9 @@ export function refreshIfOtherLog(context: UpdateContext, origin: string | undef
  */
 export function tickRefresh(context: UpdateContext): void {
   const room = currentRoom(context.state);
-  if (!room || room.refreshAt === null || context.now < room.refreshAt) return;
-  if (room.phase !== "open" || room.catchUpPages !== null || isLoadingHistory(context, room)) return;
-  room.refreshAt = null;
+  if (!room || room.history.refreshAt === null || context.now < room.history.refreshAt) return;
+  if (room.phase !== "open" || room.history.catchUpPages !== null || isLoadingHistory(context, room)) return;
+  room.history.refreshAt = null;
   const last = lastSent(room.timeline);
   if (last) requestPage(context, room, last.ts + 1);
 }

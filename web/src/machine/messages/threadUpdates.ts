@@ -22,7 +22,7 @@ export function addToThreads(
       ? addToSummary(room, message, message.replyTo)
       : result === "known" && room.threads.known.has(message.id);
   if (!isCounted) markChanged(room, message.id);
-  room.mayHaveUnreadReplies = true;
+  room.readMarker.mayHaveUnreadReplies = true;
   const thread = threadOf(state, room);
   if (thread && (message.replyTo === thread.threadId || findMessage(thread, message.replyTo)))
     mergeMessage(thread, { ...message }, false);

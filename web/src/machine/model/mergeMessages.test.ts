@@ -32,17 +32,21 @@ test.each([{ uid: "lena" }, { nonce: "6" }])(
       mergeMessage(room, message(), false),
       new Set(Array.from(room.timeline, keyOf)).size,
       room.timeline.countBefore(Infinity),
-      room.newestTs,
+      room.history.newestTs,
     ]).toEqual(["new", 2, 1, 5000]);
   },
 );
 
-test.each(["hasOlder", "hasNewer"])("with %s and no stored message, nothing is known to fit", (flag) => {
-  const room = { ...newRoom("lobby"), [flag]: true };
-  insert(room, message(UNSENT));
-  mergeMessages(room, wireMessages(5, 6).map(fromWire));
-  expect([room.timeline.length, room.newestTs]).toEqual([0, 6000]);
-});
+test.each(["hasOlder", "hasNewer"] as const)(
+  "with %s and no stored message, nothing is known to fit",
+  (flag) => {
+    const room = newRoom("lobby");
+    room.history[flag] = true;
+    insert(room, message(UNSENT));
+    mergeMessages(room, wireMessages(5, 6).map(fromWire));
+    expect([room.timeline.length, room.history.newestTs]).toEqual([0, 6000]);
+  },
+);
 
 test("a deletion removes the text and the reactions", () => {
   expect(applyChange(message({ reactions: { "👍": ["bob"] } }), { deleted: true })).toEqual(

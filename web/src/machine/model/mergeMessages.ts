@@ -29,11 +29,11 @@ export function replace(room: Room, item: TimelineItem, replacement: TimelineIte
 
 /** Returns whether the timestamp `ts` falls within the window, the part of the room's history that is loaded. */
 export function isInWindow(room: Room, ts: number): boolean {
-  if (room.hasOlder) {
+  if (room.history.hasOlder) {
     const first = firstSent(room.timeline);
     if (!first || ts < first.ts) return false;
   }
-  if (room.hasNewer) {
+  if (room.history.hasNewer) {
     const last = lastSent(room.timeline);
     if (!last || ts > last.ts) return false;
   }
@@ -48,7 +48,7 @@ export type MergeResult = "new" | "known" | "moved" | "outside";
  * reactions.
  */
 export function mergeMessage(room: Room, message: Message, isComplete: boolean): MergeResult {
-  if (message.ts > room.newestTs) room.newestTs = message.ts;
+  if (message.ts > room.history.newestTs) room.history.newestTs = message.ts;
   const known = findKnown(room.timeline, message);
   if (known) return mergeKnown(room, known, message, isComplete);
   if (!isInWindow(room, message.ts)) return "outside";
@@ -68,7 +68,7 @@ export function mergeMessages(room: Room, messages: Message[]): void {
   if (newMessages.size === 0) return;
   const sorted = [...newMessages.values()].sort(comparePositions);
   room.timeline = room.timeline.inserted(sorted);
-  room.newestTs = Math.max(room.newestTs, sorted[sorted.length - 1]?.ts ?? 0);
+  room.history.newestTs = Math.max(room.history.newestTs, sorted[sorted.length - 1]?.ts ?? 0);
 }
 
 /**
@@ -151,7 +151,7 @@ export function trimOldest(room: Room, keepCount: number): void {
   const last = lastSent(timeline);
   if (cut === 0 || !last || timeline.indexOf(last.id) < cut) return;
   room.timeline = timeline.removed(0, cut);
-  room.hasOlder = true;
+  room.history.hasOlder = true;
 }
 
 /** Drops the newest items until `keepCount` are left. Unsent messages stay. */
@@ -164,7 +164,7 @@ export function trimNewest(room: Room, keepCount: number): void {
   const first = firstSent(timeline);
   if (end <= cut || !first || timeline.indexOf(first.id) >= cut) return;
   room.timeline = timeline.removed(cut, end - cut);
-  room.hasNewer = true;
+  room.history.hasNewer = true;
 }
 
 /**

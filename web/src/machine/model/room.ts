@@ -10,6 +10,14 @@
  */
 import type { UserRef, Vector } from "../../protocol/frames";
 import type { MemberInfo, NamedUser, ThreadSummary } from "../../protocol/generated";
+import {
+  type Counting,
+  newCounting,
+  newReading,
+  newReadMarker,
+  type Reading,
+  type ReadMarker,
+} from "./readState";
 import { Roster } from "./roster";
 import { Timeline } from "./timeline";
 
@@ -95,17 +103,6 @@ export type TargetKind = "any" | "ofOthers" | "own" | "pinned";
  */
 export type RoomPhase = "none" | "loading" | "open";
 
-/** An unread message that the web app has counted itself, because it arrived after the node's count. */
-export interface Arrival {
-  id: string;
-  origin: string;
-  seq: number;
-  ts: number;
-  isMention: boolean;
-  /** Whether it is a mention that a followed thread counts too. */
-  isInThread?: boolean;
-}
-
 /** The known threads of a room. */
 export interface Threads {
   /** By the id of a thread's first message. */
@@ -173,93 +170,14 @@ export interface Room {
   lacksMembers: boolean;
 
   timeline: Timeline;
-  hasOlder: boolean;
-  hasNewer: boolean;
-  /**
-   * Live events that the server pushed while a request for messages was pending. The web app applies them again after
-   * the response, because the response may lack them.
-   */
-  deferred: DeferredChange[];
-  /**
-   * The timestamp of the room's newest message, even if that message is not loaded. The web app includes it in every
-   * `send` request, so that the server gives the new message a later timestamp.
-   */
-  newestTs: number;
+  history: RoomHistory;
 
-  /**
-   * The version vector of the room's events that the web app has received: for each server log, the sequence number of
-   * the last event. After a connection loss, the web app requests the events that follow.
-   */
-  since: Vector;
-  /**
-   * When to load the room's messages again, in milliseconds. The web app sets this time when its session has moved to
-   * another chat node (server), because the new node may have stored different reactions.
-   */
-  refreshAt: number | null;
-
-  /**
-   * The number of requests for missed events since the web app reconnected, or null once it has caught up. Until it has
-   * caught up, live events do not advance `since`, because earlier events may still be missing.
-   */
-  catchUpPages: number | null;
-
-  readMarker: Vector;
-  /**
-   * `readSentAt`: when the web app last sent `readMarker` to the server, in milliseconds. `isReadPending`: whether the
-   * web app must send it again. The marker records which messages the user has read.
-   */
-  readSentAt: number;
-  isReadPending: boolean;
-  /** The events that the web app had received when the user last saw the room's newest message. */
-  seenEvents: Vector;
-  /** The id of the first request after the user last read the room. Counts of earlier requests are out of date. */
-  readBeforeRequest: number;
-  /** The node's counts of unread messages and of the mentions among them, plus `arrivals`. */
+  /** The node's counts of unread messages and of the mentions among them, plus `counting.arrivals`. */
   unread: number;
   mentions: number;
-  /** Those of the mentions that followed threads count too. */
-  mentionsInThreads: number;
-  /** The events that the node's counts include. */
-  counted: Vector;
-  arrivals: Arrival[];
-  /** The time of the oldest unread message in the node's count; null if that has none. */
-  countedFromTs: number | null;
-  /** The id of the first unread message. The view shows a "New" line above it. */
-  firstUnread: string | null;
-  /** Whether the user has just opened the room, and the web app has yet to show its first unread message. */
-  opensAtUnread: boolean;
-  /** Whether the user has marked the room as unread. Looking at it then does not mark it as read. */
-  isHeldUnread: boolean;
-  /** The id of the oldest message in the node's count. The "New" line stays above it while the user reads on. */
-  oldestUnread: string | null;
-  /** The last message that was on the screen in this visit of the room, and whether the node has yet to hear of it. */
-  readUpTo: { id: string; ts: number; isPending: boolean } | null;
-  /** The newest message when `seenEvents` was recorded. */
-  seenId: string | null;
-  /** Whether the user has jumped to a message, and has not seen the first unread one since. That leaves the rest unread. */
-  hasJumped: boolean;
-  /** Whether the view is at the newest message and scrolls along with new ones. */
-  following: boolean;
-  /** The number of messages that have arrived since the reader scrolled up. */
-  newMessagesBelow: number;
-  /** The id of the message to which the user jumps; null after the view has scrolled to it. */
-  jumpTarget: string | null;
-  /** Whether that jump only opens the room at its "New" line, and so neither highlights nor focuses the message. */
-  isQuietJump: boolean;
-  /** For a return to an earlier place: the pixels between the top of the view and the jump's target. */
-  jumpOffset: number | null;
-  /** For a thread to which Back has returned: where the user had left it. */
-  returnsTo: TopMessage | null;
-  /** The message that "Next unread" has last shown. */
-  lastNextUnread: string | null;
-  /** Whether the next read marker may pass replies, which have to stay unread in their threads. */
-  mayHaveUnreadReplies: boolean;
-  /** Whether replies that `unread` leaves out have arrived after `seenEvents`. */
-  hasUnseenReplies: boolean;
-  /** The time of the first reply that has arrived while the user was looking at the room. */
-  liveRepliesFrom: number | null;
-  /** The highlighted target of the user's last jump. Commands such as `/reply` act on it. */
-  jumpedTo: string | null;
+  counting: Counting;
+  reading: Reading;
+  readMarker: ReadMarker;
 
   typing: TypingUser[];
   /**
@@ -275,6 +193,37 @@ export interface Room {
   typedAt: number;
   /** The output of the last slash command, which the composer shows. */
   note: ComposerNote | null;
+}
+
+/** How much of a room the web app has loaded, and what it has yet to load. */
+export interface RoomHistory {
+  hasOlder: boolean;
+  hasNewer: boolean;
+  /**
+   * Live events that the server pushed while a request for messages was pending. The web app applies them again after
+   * the response, because the response may lack them.
+   */
+  deferred: DeferredChange[];
+  /**
+   * The timestamp of the room's newest message, even if that message is not loaded. The web app includes it in every
+   * `send` request, so that the server gives the new message a later timestamp.
+   */
+  newestTs: number;
+  /**
+   * The version vector of the room's events that the web app has received: for each server log, the sequence number of
+   * the last event. After a connection loss, the web app requests the events that follow.
+   */
+  since: Vector;
+  /**
+   * When to load the room's messages again, in milliseconds. The web app sets this time when its session has moved to
+   * another chat node (server), because the new node may have stored different reactions.
+   */
+  refreshAt: number | null;
+  /**
+   * The number of requests for missed events since the web app reconnected, or null once it has caught up. Until it has
+   * caught up, live events do not advance `since`, because earlier events may still be missing.
+   */
+  catchUpPages: number | null;
 }
 
 export interface ComposerNote {
@@ -331,42 +280,20 @@ export function newRoom(name: string, draft = ""): Room {
     openMembers: null,
     lacksMembers: false,
     timeline: Timeline.of(),
-    hasOlder: false,
-    hasNewer: false,
-    deferred: [],
-    newestTs: 0,
-    since: {},
-    refreshAt: null,
-    catchUpPages: null,
-    readMarker: {},
-    readSentAt: 0,
-    isReadPending: false,
-    seenEvents: {},
-    readBeforeRequest: 0,
+    history: {
+      hasOlder: false,
+      hasNewer: false,
+      deferred: [],
+      newestTs: 0,
+      since: {},
+      refreshAt: null,
+      catchUpPages: null,
+    },
     unread: 0,
     mentions: 0,
-    mentionsInThreads: 0,
-    counted: {},
-    arrivals: [],
-    countedFromTs: null,
-    firstUnread: null,
-    opensAtUnread: false,
-    isHeldUnread: false,
-    oldestUnread: null,
-    readUpTo: null,
-    seenId: null,
-    hasJumped: false,
-    following: true,
-    newMessagesBelow: 0,
-    jumpTarget: null,
-    isQuietJump: false,
-    jumpOffset: null,
-    returnsTo: null,
-    lastNextUnread: null,
-    hasUnseenReplies: false,
-    mayHaveUnreadReplies: false,
-    liveRepliesFrom: null,
-    jumpedTo: null,
+    counting: newCounting(),
+    reading: newReading(),
+    readMarker: newReadMarker(),
     typing: [],
     typingSentAt: 0,
     draft: { text: draft, replyTo: null, editing: null, textBeforeEdit: "" },
@@ -401,12 +328,6 @@ export function mentionCount(room: Room): number {
 /** Returns the text of a message with links to files: each link has a line at the end. */
 export function wholeText({ text, links = [] }: Pick<Draft, "text" | "links">): string {
   return (links.length > 0 && text.trim() === "" ? links : [text, ...links]).join("\n");
-}
-
-/** The first message in view, with its distance from the top in pixels. */
-export interface TopMessage {
-  id: string;
-  offset: number;
 }
 
 /** Returns the key under which the browser saves the draft of a room or a thread. */

@@ -17,7 +17,7 @@ export function requestJoin(context: UpdateContext, room: Room): void {
   const resumed = room.phase === "open";
   // A non-null `catchUpPages` stops live events from advancing `since` until the web app has caught up. The web app
   // requests only the events after `since`, so advancing it early would skip missed events.
-  if (resumed) room.catchUpPages = 0;
+  if (resumed) room.history.catchUpPages = 0;
   else room.phase = "loading";
   const isLazy = room.name !== context.state.current && context.state.rooms.length > PRELOADED_ROOMS_MAX;
   context.request(
@@ -26,7 +26,7 @@ export function requestJoin(context: UpdateContext, room: Room): void {
       room: room.name,
       limit: resumed ? CATCH_UP_EVENTS : isLazy ? 1 : INITIAL_MESSAGES,
       short_read: true,
-      ...(resumed ? { since: { ...room.since } } : {}),
+      ...(resumed ? { since: { ...room.history.since } } : {}),
     },
     { kind: "join", room: room.name, resumed },
   );
@@ -52,7 +52,7 @@ export function isSessionFull(state: State): boolean {
 
 /** Sorts conversations before rooms, and each by their newest message. */
 export function quietestFirst(a: Room, b: Room): number {
-  return Number(isConversation(b)) - Number(isConversation(a)) || a.newestTs - b.newestTs;
+  return Number(isConversation(b)) - Number(isConversation(a)) || a.history.newestTs - b.history.newestTs;
 }
 
 /** In a full session, gives up the quietest conversation, or else the quietest room. */
@@ -61,8 +61,8 @@ export function freePlace(context: UpdateContext): void {
   if (!isSessionFull(state)) return;
   const [quietest] = subscribedRooms(state)
     .filter(
-      ({ name, isReadPending }) =>
-        name !== state.current && !isReadPending && !state.outbox.some(({ room }) => room === name),
+      ({ name, readMarker }) =>
+        name !== state.current && !readMarker.isPending && !state.outbox.some(({ room }) => room === name),
     )
     .sort(quietestFirst);
   if (!quietest) return;
@@ -80,5 +80,5 @@ export function freePlace(context: UpdateContext): void {
 /** Keeps the room's messages, so that the next join asks only for what was missed. */
 export function endSubscription(room: Room): void {
   room.isSubscribed = false;
-  if (room.phase === "open") room.catchUpPages = 0;
+  if (room.phase === "open") room.history.catchUpPages = 0;
 }

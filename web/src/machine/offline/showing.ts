@@ -24,7 +24,7 @@ export function showCopyWhileOffline(context: UpdateContext): void {
   const loaded = room.timeline.filter(isSentMessage);
   // A copy that ends before the loaded messages begin would hide the gap between them.
   const reachesLoaded = copied.findIndex(({ ts }) => ts >= (loaded[0]?.ts ?? 0)) > 0;
-  const continuesUpwards = room.hasOlder && room.following && reachesLoaded;
+  const continuesUpwards = room.history.hasOlder && room.reading.following && reachesLoaded;
   if (room.phase === "open" && !continuesUpwards) return;
   if (state.directory.size === 0) state.directory = offline.copy.directory;
   fillRoom(context, room, copied, offline.copy.rooms.get(room.name)?.reset.from !== 0);

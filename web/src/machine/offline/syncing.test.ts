@@ -146,7 +146,7 @@ test.each<ServerFrame>([
 
 test("in an outage, the copy adds older messages, until the node is back or 30 days have passed", () => {
   const client = TestClient.member(wireMessages(1, 30));
-  const shown = () => [client.texts().length, client.lobby.isCopy, client.lobby.hasOlder];
+  const shown = () => [client.texts().length, client.lobby.isCopy, client.lobby.history.hasOlder];
   client.receive({ type: "no_node" });
   client.advance(1000);
   expect(shown()).toEqual([20, false, true]);

@@ -95,7 +95,8 @@ function copiedRooms(state: State): string[] {
   const isEarly = isJoining(state);
   const joined = rooms.filter((room) => room.joined && (isEarly || getsLiveEvents(room)));
   const rank = (room: Room) => (lists.favourites.includes(room.name) ? 0 : isConversation(room) ? 2 : 1);
-  if (joined.length > COPY_LIMITS.rooms) joined.sort((a, b) => rank(a) - rank(b) || b.newestTs - a.newestTs);
+  if (joined.length > COPY_LIMITS.rooms)
+    joined.sort((a, b) => rank(a) - rank(b) || b.history.newestTs - a.history.newestTs);
   return joined
     .slice(0, COPY_LIMITS.rooms)
     .map(({ name }) => name)

@@ -2,11 +2,12 @@
 
 import { goToNewest } from "../messages/history";
 import { jumpInRoom } from "../messages/jumpInRoom";
-import type { TopMessage } from "../model/room";
+
 import { closePanel, findRoom, type Panel, type State } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { enterRoom, openRoom } from "../rooms/rooms";
 import { openThread } from "../threads/threads";
+import { beginOpening, endOpening, setJumped, type TopMessage } from "../model/readState";
 
 export interface Place {
   room: string;
@@ -43,16 +44,18 @@ export function returnToPlace(
   if (!room?.joined) return;
   if (top) {
     enterRoom(context, room);
-    Object.assign(room, { opensAtUnread: false, jumpOffset: top.offset, hasJumped: true });
+    endOpening(room);
+    setJumped(room, true);
+    room.reading.jumpOffset = top.offset;
     jumpInRoom(context, room, top.id, true);
   } else if (name === state.current && room.unread === 0) goToNewest(context, room);
   else {
-    room.opensAtUnread = true;
+    beginOpening(room);
     openRoom(context, name);
   }
   if (thread !== null) {
     openThread(context, thread);
-    if (state.thread) state.thread.returnsTo = threadTop;
+    if (state.thread) state.thread.reading.returnsTo = threadTop;
   } else {
     closePanel(state);
     state.panel = panel;

@@ -152,7 +152,7 @@ describe("an open room that was made private, with the user in it", () => {
     client.takeSent();
     const effects = client.receive({ type: "expelled", room: "ops", now: "&ops" });
     const room = currentRoom(client.state);
-    expect(room).toMatchObject({ name: "&ops", phase: "open", following: false });
+    expect(room).toMatchObject({ name: "&ops", phase: "open", reading: { following: false } });
     expect([room?.timeline.length, room?.draft.text]).toEqual([5, "half a thought"]);
     expect(effects).toContainEqual({ type: "save_draft", room: "&ops", text: "half a thought" });
     const sent = client.takeSent();

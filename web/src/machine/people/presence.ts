@@ -101,7 +101,7 @@ export function onAway(context: UpdateContext, frame: Frame<"away">): void {
  */
 function addPresenceNotice(context: UpdateContext, room: Room, change: PresenceChange): void {
   const { user } = change;
-  if (room.phase !== "open" || room.hasNewer || user.uid === context.state.me?.uid) return;
+  if (room.phase !== "open" || room.history.hasNewer || user.uid === context.state.me?.uid) return;
   const { directory, onDemand } = context.state;
   const isMember = directory.byUid(user.uid) ? directory.isMember(user.uid) : onDemand.lacksPeople;
   if (!isMembership(change) && isMember) return;
@@ -114,7 +114,7 @@ function addPresenceNotice(context: UpdateContext, room: Room, change: PresenceC
       id: `notice-${context.state.nextId++}`,
       // Places the notice directly below the newest message. The notice gets that message's timestamp; ties are sorted
       // by `origin`, and "~" sorts after the `origin` of every message.
-      ts: room.newestTs,
+      ts: room.history.newestTs,
       origin: "~",
       changes: [change],
     });

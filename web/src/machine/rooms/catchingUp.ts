@@ -14,6 +14,7 @@ import {
 import type { UpdateContext } from "../model/updateContext";
 import { requestAnswer } from "../people/accountRequests";
 import { sortedRooms } from "./rooms";
+import { setHeld } from "../model/readState";
 
 /** Returns the next room with something unread, in the order of the list. Rooms with mentions come first. */
 export function nextUnreadRoom(
@@ -36,9 +37,9 @@ export function markAsRead(context: UpdateContext, name?: string): void {
   for (const room of state.rooms) {
     if (name !== undefined && room.name !== name) continue;
     clearCounts(room);
-    room.firstUnread = null;
-    room.isHeldUnread = false;
-    room.readBeforeRequest = state.nextRequestId;
+    room.reading.firstUnread = null;
+    setHeld(room, false);
+    room.readMarker.readBeforeRequest = state.nextRequestId;
   }
   sendMark(context, { type: "mark_read", ...(name === undefined ? {} : { room: name }) }, name);
 }
@@ -49,9 +50,9 @@ export function markAsUnread(context: UpdateContext, id: string): void {
   if (!room) return;
   // A `read` after the mark would end it.
   sendReadMarker(context, room);
-  room.isReadPending = false;
-  room.readUpTo = null;
-  room.isHeldUnread = true;
+  room.readMarker.isPending = false;
+  room.reading.readUpTo = null;
+  setHeld(room, true);
   sendMark(context, { type: "mark_unread", room: room.name, id }, room.name);
 }
 
@@ -61,7 +62,7 @@ function sendMark(context: UpdateContext, frame: ClientFrame, name = ALL_ROOMS):
     if (answer.type !== "error") return;
     context.showToast(answer.message, "warn");
     const room = findRoom(context.state, name);
-    if (room) room.isHeldUnread = false;
+    if (room) setHeld(room, false);
   });
 }
 
@@ -71,5 +72,5 @@ function sendMark(context: UpdateContext, frame: ClientFrame, name = ALL_ROOMS):
  */
 export function removeSeenLine({ state }: UpdateContext, name: string): void {
   const room = findRoom(state, name);
-  if (room?.unread === 0) room.firstUnread = null;
+  if (room?.unread === 0) room.reading.firstUnread = null;
 }

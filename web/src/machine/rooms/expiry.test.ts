@@ -10,7 +10,7 @@ test("expired messages leave the room and its unread count", () => {
   expect(client.lobby.unread).toBe(2);
   client.receive({ type: "expired", before: wireMessage(4).ts });
   expect(client.texts()).toEqual([wireMessage(4).text]);
-  expect([client.lobby.unread, client.lobby.firstUnread]).toEqual([1, wireMessage(4).id]);
+  expect([client.lobby.unread, client.lobby.reading.firstUnread]).toEqual([1, wireMessage(4).id]);
 });
 
 test("the limit of another room drops nothing", () => {
@@ -23,11 +23,11 @@ test("expired messages leave the open thread too, and nothing older is asked for
   const client = TestClient.member(wireMessages(1, 30));
   client.run(openThread, "bob.15");
   client.receive({ type: "expired", before: 5000 });
-  expect(client.lobby.hasOlder).toBe(true);
+  expect(client.lobby.history.hasOlder).toBe(true);
   client.receive({ type: "expired", before: 20_000 });
-  expect([client.state.thread?.timeline.length, client.lobby.hasOlder, client.lobby.firstUnread]).toEqual([
-    0,
-    false,
-    null,
-  ]);
+  expect([
+    client.state.thread?.timeline.length,
+    client.lobby.history.hasOlder,
+    client.lobby.reading.firstUnread,
+  ]).toEqual([0, false, null]);
 });

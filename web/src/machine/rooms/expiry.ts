@@ -14,7 +14,10 @@ export function onExpired(context: UpdateContext, { room: name, before }: Frame<
     const thread = threadOf(context.state, room);
     if (thread) dropBefore(context, thread, before);
     // The node repeats the notice every minute, mostly without anything new.
-    if ((room.countedFromTs ?? Infinity) < before || room.arrivals.some(({ ts }) => ts < before))
+    if (
+      (room.counting.countedFromTs ?? Infinity) < before ||
+      room.counting.arrivals.some(({ ts }) => ts < before)
+    )
       recount(context.state, room.name);
     recountThreads(context.state.attention, room.name);
     dropBefore(context, room, before);
@@ -27,12 +30,12 @@ function dropBefore(context: UpdateContext, room: Room, before: number): void {
   if (count === 0) return;
   const ids = room.timeline.slice(0, count).map((item) => item.id);
   room.timeline = room.timeline.removed(0, count);
-  room.hasOlder = false;
+  room.history.hasOlder = false;
   forgetThreads(room);
-  if (room.firstUnread === null || !ids.includes(room.firstUnread)) return;
+  if (room.reading.firstUnread === null || !ids.includes(room.reading.firstUnread)) return;
   // All messages of others that are left come after the first unread one.
   const unread = room.timeline.filter(isSentMessage).filter(({ uid }) => uid !== context.state.me?.uid);
-  room.firstUnread = unread[0]?.id ?? null;
+  room.reading.firstUnread = unread[0]?.id ?? null;
   room.unread = Math.min(room.unread, unread.length);
   room.mentions = Math.min(room.mentions, room.unread);
 }

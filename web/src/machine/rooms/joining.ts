@@ -17,7 +17,7 @@ export function joinRoom(context: UpdateContext, room: Room): void {
   if (!isDirect(room.name)) return requestJoin(context, room);
   room.isSubscribed = true;
   room.retryJoinAt = null;
-  if (room.phase === "open" && !isEmpty(room.since)) requestMissed(context, room);
+  if (room.phase === "open" && !isEmpty(room.history.since)) requestMissed(context, room);
   else if (room.phase === "open" || room.name === context.state.current) requestNewest(context, room);
 }
 
@@ -49,7 +49,7 @@ function nextToJoin(state: State): Room | undefined {
     // A direct conversation takes no place, and has something to catch up on only if it is loaded.
     if (isDirect(name) && room.phase === "open") return room;
     if (isDirect(name) || isFull || needsCounts) continue;
-    if (room.isReadPending || state.lists.favourites.includes(name)) return room;
+    if (room.readMarker.isPending || state.lists.favourites.includes(name)) return room;
     if (!next || quietestFirst(room, next) > 0) next = room;
   }
   return next;

@@ -9,6 +9,7 @@ import { findMessage } from "../model/mergeMessages";
 import { dropRequests, type UpdateContext } from "../model/updateContext";
 import { TRANSIENT_ERRORS } from "../messages/outbox";
 import { readJumpTarget } from "../attention/reading";
+import { endOpening, setJumped } from "../model/readState";
 
 const MESSAGE_GONE = "This message cannot be found any more.";
 
@@ -18,10 +19,10 @@ export function jumpToMessage(context: UpdateContext, name: string, id: string):
   const room = findOrAddRoom(context.state, name);
   if (name !== context.state.current) enterRoom(context, room);
   if (context.state.isRoomCovered) closePanel(context.state);
-  room.opensAtUnread = false;
-  room.jumpOffset = null;
+  endOpening(room);
+  room.reading.jumpOffset = null;
   context.state.jumpCount++;
-  room.hasJumped = true;
+  setJumped(room, true);
   jumpInRoom(context, room, id);
 }
 
@@ -50,16 +51,17 @@ export function openMessageLink(
 export function finishJump(context: UpdateContext, name: string): void {
   const room = findRoom(context.state, name);
   if (!room) return;
-  if (room.jumpTarget !== null && !room.isQuietJump) readJumpTarget(context, room, room.jumpTarget);
-  room.jumpTarget = null;
-  room.jumpOffset = null;
+  if (room.reading.jumpTarget !== null && !room.reading.isQuietJump)
+    readJumpTarget(context, room, room.reading.jumpTarget);
+  room.reading.jumpTarget = null;
+  room.reading.jumpOffset = null;
 }
 
 export function onAround(context: UpdateContext, frame: Frame<"history">, request: AroundRequest): void {
   const room = findRoom(context.state, request.room);
   if (!room) return;
   const { id, isQuiet } = request;
-  room.opensAtUnread = false;
+  endOpening(room);
   if (findMessage(room, id)) setJump(room, id, isQuiet);
   else if (frame.messages.some((message) => message.id === id)) {
     dropRequests(
@@ -79,6 +81,6 @@ export function onAroundRefused(context: UpdateContext, error: Frame<"error">, r
   const room = findRoom(context.state, request.room);
   if (!room) return;
   applyDeferred(context, room);
-  if (!TRANSIENT_ERRORS.has(error.code)) room.opensAtUnread = false;
+  if (!TRANSIENT_ERRORS.has(error.code)) endOpening(room);
   if (isGone) markRead(context, room);
 }

@@ -45,7 +45,10 @@ test("a catch-up that was in flight continues under the new name", () => {
   expect(request).toMatchObject({ room: "@robert" });
   const messages = [wireMessage(6, { room: "@robert" })];
   client.receive({ type: "history", re: request?.re ?? 0, room: "@robert", messages, more: false });
-  expect(currentRoom(client.state)).toMatchObject({ catchUpPages: null, timeline: { length: 2 } });
+  expect(currentRoom(client.state)).toMatchObject({
+    timeline: { length: 2 },
+    history: { catchUpPages: null },
+  });
 });
 
 test("a page of history that was in flight does not block the next one", () => {

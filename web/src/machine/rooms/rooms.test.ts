@@ -176,7 +176,7 @@ test("the list of rooms is read in pages, updates the user's rooms, and is asked
   client.takeSent();
   expect(client.settle(10_000)).toMatchObject([{ bounded: true }, { bounded: true, after: "ops" }]);
   expect(client.state).toMatchObject({
-    rooms: [{ topic: "tea", total: 3, newestTs: 7, unread: 0 }],
+    rooms: [{ topic: "tea", total: 3, unread: 0, history: { newestTs: 7 } }],
     otherRooms: [{ name: "ops" }],
   });
 });

@@ -29,6 +29,7 @@ import { refreshRooms, relistRooms } from "../model/roomListAge";
 import { saveRooms, saveJoined } from "../model/savedRooms";
 import { explainedName, isArchived, noteInUse, presentName, type RoomStates } from "../model/roomStates";
 import { joinInTurn, joinRoom } from "./joining";
+import { beginOpening, setHeld, setJumped } from "../model/readState";
 
 /** How many of a member's most recent direct conversations the web app opens after a sign-in in a new browser. */
 const RESTORED_CONVERSATIONS = 20;
@@ -43,8 +44,8 @@ export function joinCurrentRoom(context: UpdateContext): void {
   const current = currentRoom(state);
   // A user who has written here without a connection stays with that message.
   const hasWritten = state.outbox.some(({ room, problem }) => room === state.current && problem === null);
-  if (current && (current.phase !== "open" || (current.following && !hasWritten)))
-    current.opensAtUnread = true;
+  if (current && (current.phase !== "open" || (current.reading.following && !hasWritten)))
+    beginOpening(current);
   if (current) joinRoom(context, current);
 }
 
@@ -63,17 +64,20 @@ export function onRoom(context: UpdateContext, frame: Frame<"room">, resumed: bo
   room.retention = frame.retention ?? 0;
   room.total = frame.total;
   room.users = Roster.of(frame.users);
-  room.readMarker = frame.read;
+  room.readMarker.covered = frame.read;
   if (isPrivate(room.name) || (room.name === context.state.current && needsOnlinePeople(room)))
     requestPeople(context, room);
   if (room.asksMembership) requestMembership(context, room.name);
   if (resumed) applyMissed(context, room, frame, frame.since);
   else {
     fillRoom(context, room, frame.messages, frame.more);
-    room.since = frame.since;
-    room.catchUpPages = null;
+    room.history.since = frame.since;
+    room.history.catchUpPages = null;
     // Messages between the node's count and the join did not arrive live.
-    if (context.state.counts.hasAnswer && frame.messages.some((one) => !coversMessage(room.counted, one)))
+    if (
+      context.state.counts.hasAnswer &&
+      frame.messages.some((one) => !coversMessage(room.counting.counted, one))
+    )
       recount(context.state, room.name);
     // Tells the user that the room did not exist, so that they notice a misspelt name.
     if (frame.created && room.name !== DEFAULT_ROOM && !isPrivate(room.name))
@@ -114,9 +118,10 @@ export function openRoom(context: UpdateContext, name: string): void {
     return;
   }
   const room = findOrAddRoom(state, normalizedName);
-  if (room.name !== state.current) room.opensAtUnread = true;
+  if (room.name !== state.current) beginOpening(room);
   enterRoom(context, room);
-  if (room.hasNewer && room.unread === 0 && state.connection.phase === "up") requestNewest(context, room);
+  if (room.history.hasNewer && room.unread === 0 && state.connection.phase === "up")
+    requestNewest(context, room);
   showUnreadOrRead(context, room);
 }
 
@@ -159,19 +164,19 @@ function turnFromRoom(context: UpdateContext): void {
   const { state } = context;
   const previousRoom = currentRoom(state);
   if (!previousRoom) return;
-  previousRoom.following = true;
-  previousRoom.newMessagesBelow = 0;
-  previousRoom.isHeldUnread = false;
-  previousRoom.jumpTarget = null;
-  previousRoom.jumpOffset = null;
-  previousRoom.lastNextUnread = null;
-  previousRoom.hasJumped = false;
-  previousRoom.jumpedTo = null;
-  previousRoom.liveRepliesFrom = null;
-  if (state.connection.phase === "up" && previousRoom.readUpTo) sendReadMarker(context, previousRoom);
-  if (previousRoom.readUpTo) previousRoom.firstUnread = previousRoom.oldestUnread;
-  previousRoom.readUpTo = null;
-  if (previousRoom.unread === 0) previousRoom.firstUnread = null;
+  previousRoom.reading.following = true;
+  previousRoom.reading.newMessagesBelow = 0;
+  setHeld(previousRoom, false);
+  previousRoom.reading.jumpTarget = null;
+  previousRoom.reading.jumpOffset = null;
+  previousRoom.reading.lastNextUnread = null;
+  setJumped(previousRoom, false);
+  previousRoom.reading.jumpedTo = null;
+  previousRoom.reading.liveRepliesFrom = null;
+  if (state.connection.phase === "up" && previousRoom.reading.readUpTo) sendReadMarker(context, previousRoom);
+  if (previousRoom.reading.readUpTo) previousRoom.reading.firstUnread = previousRoom.counting.oldestUnread;
+  previousRoom.reading.readUpTo = null;
+  if (previousRoom.unread === 0) previousRoom.reading.firstUnread = null;
 }
 
 /** Returns the user's rooms in display order: by name, with conversations first, and then favourites. */
@@ -268,7 +273,7 @@ export function onRooms(context: UpdateContext, entries: RoomInfo[]): void {
     room.topic = entry.topic;
     room.formerName = entry.user ?? null;
     if (!isDirect(entry.room)) room.total = entry.total;
-    room.newestTs = Math.max(room.newestTs, entry.last);
+    room.history.newestTs = Math.max(room.history.newestTs, entry.last);
   }
   if (state.needsConversations) saveJoined(context);
   state.needsConversations = false;

@@ -18,6 +18,7 @@ import {
 } from "../testFrames";
 import { TestClient } from "../testClient";
 import { emptyLists } from "../model/state";
+import { isOpening } from "../model/readState";
 
 /** Returns a client whose user is in the lobby, and has 45 unread messages in #ops, from `bob.6` on. */
 function afterLunch(): TestClient {
@@ -100,10 +101,9 @@ describe("catching up", () => {
     client.run(openNextUnread);
     client.answer();
     expect(client.room("ops")).toMatchObject({
-      firstUnread: "bob.6",
-      jumpTarget: "bob.6",
       unread: 45,
-      hasNewer: false,
+      reading: { firstUnread: "bob.6", jumpTarget: "bob.6" },
+      history: { hasNewer: false },
     });
     client.run(finishJump, "ops");
     expect(readsAfterAWhile(client)).toEqual([]);
@@ -226,7 +226,7 @@ test("counts are read in pages, and open a conversation that has news", () => {
   expect(only("unread", client.answer())).toHaveLength(2);
   expect([client.saved["rooms"], client.room(group.room)]).toMatchObject([
     '["lobby","&bob-lena"]',
-    { phase: "open", unread: 1, newestTs: 7 },
+    { phase: "open", unread: 1, history: { newestTs: 7 } },
   ]);
 });
 
@@ -270,7 +270,7 @@ test("after a refusal to count, the web app says so once, shows its rooms, count
   client.startAsMember({ rooms: ["lobby", "ops"] });
   expect(client.toasts()).toEqual(["Unread messages cannot be counted: bad keyword"]);
   client.post(1, { room: "ops" });
-  expect([client.lobby.opensAtUnread, client.state.hasRoomList, client.room("ops").unread]).toEqual([
+  expect([isOpening(client.lobby), client.state.hasRoomList, client.room("ops").unread]).toEqual([
     false,
     true,
     1,

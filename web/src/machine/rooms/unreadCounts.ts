@@ -33,6 +33,7 @@ import { moveConversation } from "./renames";
 import { followLeave } from "./roomNotices";
 import { showFirstOwnRoom, removeRoom } from "./rooms";
 import { noteInUse, presentName } from "../model/roomStates";
+import { setHeld } from "../model/readState";
 
 /** The pause after the node has refused to count all rooms, for example because it cannot read a keyword. */
 const REFUSED_WAIT_MS = 30_000;
@@ -181,14 +182,14 @@ function followMemberships(context: UpdateContext, entries: RoomUnread[]): void 
 function checkUnlisted(context: UpdateContext, listed: Set<string>, since: Vector): void {
   const unlisted = context.state.rooms.filter(({ name }) => !listed.has(name));
   // A mention that arrived after the count keeps its room in the list.
-  for (const { name, joined, arrivals } of unlisted)
-    if (!joined && arrivals.every((one) => coversMessage(since, one))) removeRoom(context, name);
+  for (const { name, joined, counting } of unlisted)
+    if (!joined && counting.arrivals.every((one) => coversMessage(since, one))) removeRoom(context, name);
   // The partner may have taken another name since the browser saved the conversation. The node knows the former one.
   const unknown = unlisted.filter(
-    (room) => isDirect(room.name) && room.people.length === 0 && isEmpty(room.counted),
+    (room) => isDirect(room.name) && room.people.length === 0 && isEmpty(room.counting.counted),
   );
   for (const room of unknown.slice(0, RECOUNTED_ROOMS_MAX / 2)) {
-    room.counted = since;
+    room.counting.counted = since;
     recount(context.state, room.name);
   }
 }
@@ -201,17 +202,17 @@ function applyEntry(context: UpdateContext, entry: RoomUnread, since: Vector, re
   // Only the list of rooms has the name that a partner has lost.
   if (room.name.startsWith("@=") && room.formerName === null) relistRooms(context);
   room.people = entry.people ?? [];
-  room.newestTs = Math.max(room.newestTs, entry.last);
+  room.history.newestTs = Math.max(room.history.newestTs, entry.last);
   if (entry.people && entry.membership === "member" && (isNew || !room.joined)) {
     joinInTurn(context, [room]);
     saveJoined(context);
   }
-  if (!room.isReadPending && room.readBeforeRequest <= requestId) {
+  if (!room.readMarker.isPending && room.readMarker.readBeforeRequest <= requestId) {
     // Another device has marked as unread what was read here. Reading it again at once would undo that.
     const isMarked = room.unread === 0 && entry.first && findMessage(room, entry.first.id);
-    if (isMarked && isReadingNewest(context, room)) room.isHeldUnread = true;
+    if (isMarked && isReadingNewest(context, room)) setHeld(room, true);
     // The user may have read the room elsewhere since this browser saved the mark.
-    if (state.counts.awaitsFirst && entry.count === 0) room.isHeldUnread = false;
+    if (state.counts.awaitsFirst && entry.count === 0) setHeld(room, false);
     const missed = entry.mentions - room.mentions;
     if (missed > 0 && getsOnlyCount(state, room) && !isReadingNewest(context, room))
       alertForMissedCount(context, room, missed);

@@ -288,7 +288,7 @@ describe("rooms and people", () => {
     client.dispatch({ type: "visible", on: false });
     for (let number = 2; number <= 89; number++) client.receive(newMessageFrame(number));
     client.dispatch({ type: "visible", on: true });
-    expect(client.lobby).toMatchObject({ unread: 88, jumpTarget: "bob.2" });
+    expect(client.lobby).toMatchObject({ unread: 88, reading: { jumpTarget: "bob.2" } });
   });
 
   test("new messages count as unread while the tab is hidden, and as read when the user returns", () => {
@@ -296,9 +296,9 @@ describe("rooms and people", () => {
     client.dispatch({ type: "visible", on: false });
     client.receive(newMessageFrame(4));
     client.receive(newMessageFrame(5));
-    expect(client.lobby).toMatchObject({ unread: 2, firstUnread: "bob.4" });
+    expect(client.lobby).toMatchObject({ unread: 2, reading: { firstUnread: "bob.4" } });
     client.dispatch({ type: "visible", on: true });
-    expect(client.lobby).toMatchObject({ unread: 0, firstUnread: "bob.4" });
+    expect(client.lobby).toMatchObject({ unread: 0, reading: { firstUnread: "bob.4" } });
     client.advance(1500);
     expect(client.takeSent().filter((frame) => frame.type === "read")).toMatchObject([
       { room: "lobby", since: { [ORIGIN]: 5 } },

@@ -214,7 +214,7 @@ function resetConnection(context: UpdateContext): void {
   state.connection.pingSentAt = null;
   for (const entry of state.outbox) entry.sentAt = null;
   for (const room of state.rooms) {
-    room.deferred = [];
+    room.history.deferred = [];
     endSubscription(room);
     if (room.threads.awaited !== 0) forgetThreads(room);
     room.threads.awaited = 0;

@@ -79,5 +79,5 @@ function isReachedWithoutTab({ alerts, notify }: State): boolean {
 }
 
 function isBusy({ pendingRequests, rooms }: State): boolean {
-  return Object.keys(pendingRequests).length > 0 || rooms.some((room) => room.isReadPending);
+  return Object.keys(pendingRequests).length > 0 || rooms.some((room) => room.readMarker.isPending);
 }

@@ -69,7 +69,7 @@ test("a link to a message waits for the session, and is opened once", () => {
   expect(client.run(openMessageLink, "bob.1")).toEqual([]);
   client.startAsMember();
   expect([client.room(), client.state.linkedMessage]).toMatchObject([
-    { name: "ops", jumpTarget: "bob.1", jumpedTo: "bob.1" },
+    { name: "ops", reading: { jumpTarget: "bob.1", jumpedTo: "bob.1" } },
     null,
   ]);
 });

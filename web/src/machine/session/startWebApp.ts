@@ -6,6 +6,7 @@ import { showUnsent } from "../messages/outbox";
 import { askForPassword } from "./session";
 import { isDirect, findOrAddRoom } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
+import { setHeld } from "../model/readState";
 
 type StartAction = Extract<Action, { type: "started" }>;
 
@@ -42,7 +43,7 @@ export function startWebApp(context: UpdateContext, action: StartAction): void {
     // The address names the current room after a reload too. Only a link to another room asks to join it.
     room.asksMembership = !room.joined;
     room.joined = true;
-    room.isHeldUnread = state.lists.held.includes(room.name);
+    setHeld(room, state.lists.held.includes(room.name));
   }
   for (const entry of state.outbox) if (entry.body.kind === "send") showUnsent(state, entry);
   // Without a token, the saved name only prefills the sign-in form, because somebody else may have taken the name.

@@ -19,7 +19,7 @@ export function onTeam(context: UpdateContext, team: TeamInfo): void {
   // A member's new device would begin in the lobby, where a team often never writes.
   const first = team.rooms.find((name) => findRoom(state, name)?.joined);
   const room = currentRoom(state);
-  if (state.isRoomUnchosen && first && room?.newestTs === 0 && room.draft.text === "")
+  if (state.isRoomUnchosen && first && room?.history.newestTs === 0 && room.draft.text === "")
     openRoom(context, first);
   state.isRoomUnchosen = false;
 }

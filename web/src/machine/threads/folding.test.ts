@@ -34,7 +34,7 @@ function rows(
   client.node.messages = messages;
   client.startAsMember();
   const { state, lobby } = client;
-  lobby.firstUnread = firstUnread === null ? null : `bob.${firstUnread}`;
+  lobby.reading.firstUnread = firstUnread === null ? null : `bob.${firstUnread}`;
   state.attention.unreadThreads = new IndexedList(threads);
   const { pointers } = foldThreads(state, lobby);
   return client
@@ -100,7 +100,7 @@ test.each<[string, (room: Room, state: State) => unknown, boolean, number]>([
 ])("whether a reply is folded and gets a line if %s", (_, arrange, folded, lines) => {
   const { state, lobby } = TestClient.member([wireMessage(1), reply(2, 1, { uid: "lena", text: "@mia" })]);
   const message = lobby.timeline.at(1) as Message;
-  lobby.firstUnread = message.id;
+  lobby.reading.firstUnread = message.id;
   arrange(lobby, state);
   expect([isFolded(state, lobby, message), foldThreads(state, lobby).pointers.size]).toEqual([folded, lines]);
   expect(isFolded(state, lobby, { ...message, status: "failed" })).toBe(false);
@@ -108,6 +108,6 @@ test.each<[string, (room: Room, state: State) => unknown, boolean, number]>([
 
 test("an unread reply that stays in the room needs no line", () => {
   const { state, lobby } = TestClient.member([wireMessage(1), reply(2, 1, { uid: "alarms" })]);
-  lobby.firstUnread = "alarms.2";
+  lobby.reading.firstUnread = "alarms.2";
   expect(foldThreads(state, lobby).pointers.size).toBe(0);
 });

@@ -51,8 +51,8 @@ export function threadRoots(room: Room): Map<string, string> {
 export function foldThreads(state: State, room: Room): Folding {
   const folding: Folding = { threads: new Map(), pointers: new Map() };
   if (!foldsRepliesIn(state, room)) return folding;
-  const newFrom = findMessage(room, room.firstUnread ?? "")?.ts ?? (room.unread > 0 ? 0 : Infinity);
-  const mentionsFrom = Math.min(newFrom, room.liveRepliesFrom ?? Infinity);
+  const newFrom = findMessage(room, room.reading.firstUnread ?? "")?.ts ?? (room.unread > 0 ? 0 : Infinity);
+  const mentionsFrom = Math.min(newFrom, room.reading.liveRepliesFrom ?? Infinity);
   const { unreadThreads } = state.attention;
   for (const [id, root] of threadRoots(room)) {
     const reply = findMessage(room, id) as Message;

@@ -12,6 +12,7 @@ import { requestWithToast } from "../people/accountRequests";
 import { openRoom } from "../rooms/rooms";
 import { openThread } from "./threads";
 import { coversAll, coversMessage } from "../model/versionVector";
+import { isHeld } from "../model/readState";
 
 /** Asks for the unread threads if they are out of date. A read marker that is about to go out would change the answer. */
 export function requestStaleThreads(context: UpdateContext): void {
@@ -23,7 +24,8 @@ export function requestStaleThreads(context: UpdateContext): void {
   )
     return;
   const room = currentRoom(context.state);
-  const isMarkerDue = room?.isReadPending && !coversAll(room.readMarker, room.seenEvents);
+  const isMarkerDue =
+    room?.readMarker.isPending && !coversAll(room.readMarker.covered, room.readMarker.seenEvents);
   if (connection.phase === "up" && !isMarkerDue) requestUnreadThreads(context);
 }
 
@@ -84,7 +86,7 @@ export function onThreadCalled(
   const { state } = context;
   const room = findRoom(state, message.room);
   // The node may have counted before this tab's marker arrived. With folded replies, that marker changes no thread.
-  const isPassed = room && !foldsRepliesIn(state, room) && coversMessage(room.readMarker, message);
+  const isPassed = room && !foldsRepliesIn(state, room) && coversMessage(room.readMarker.covered, message);
   onThreadsChanged(context, isPassed ? undefined : thread);
   if (state.attention.replies.includes(message.id)) return;
   state.attention.replies = [...state.attention.replies, message.id].slice(-RECENT_NOTIFICATIONS_MAX);
@@ -118,7 +120,7 @@ export function requestThreadState(context: UpdateContext): void {
 export function readThread(context: UpdateContext, id: string): void {
   const { state } = context;
   const room = currentRoom(state);
-  if (!room || state.thread?.isCopy || room.isHeldUnread || state.connection.phase !== "up") return;
+  if (!room || state.thread?.isCopy || isHeld(room) || state.connection.phase !== "up") return;
   const root = state.thread?.threadId;
   if (root) room.threads.seen[root] = state.thread?.timeline.byId(id)?.ts ?? 0;
   context.ask({ type: "read_thread", id }, (answer, context) => {

@@ -16,6 +16,7 @@ import { nextUnreadRoom } from "../rooms/catchingUp";
 import { openRoom } from "../rooms/rooms";
 import { isFolded } from "./folding";
 import { openThreadIn } from "./following";
+import { isHeld, setJumped } from "../model/readState";
 
 /** The rest of the open thread comes first, and then mentions, followed threads, and the other rooms. */
 export function openNextUnread(context: UpdateContext): void {
@@ -23,13 +24,13 @@ export function openNextUnread(context: UpdateContext): void {
   // A thread that cannot be marked as read now would be opened again and again.
   const threads = state.attention.unreadThreads.all.filter(({ room: name, id, last }) => {
     const room = findRoom(state, name);
-    return hasNode(state) && !room?.isHeldUnread && (room?.threads.seen[id] ?? 0) < last;
+    return hasNode(state) && !isHeld(room) && (room?.threads.seen[id] ?? 0) < last;
   });
   if (threads.some(({ id }) => id === state.thread?.threadId))
     return context.addEffect({ type: "page_down", inThread: true });
   const canBeShown = (room: Room) =>
     hasNode(state) || room.phase === "open" || state.offline.copy.rooms.has(room.name);
-  const canBeRead = (room: Room) => !room.isHeldUnread && !room.isCopy && canBeShown(room);
+  const canBeRead = (room: Room) => !isHeld(room) && !room.isCopy && canBeShown(room);
   const rooms = [currentRoom(state), nextUnreadRoom(state, canBeRead)].filter(
     (room): room is Room => room !== undefined && unreadCount(state, room) > 0 && canBeRead(room),
   );
@@ -45,15 +46,16 @@ function readOn(context: UpdateContext, room: Room): void {
   const { state } = context;
   if (state.isRoomCovered) closePanel(state);
   state.drawer = "none";
-  const { readUpTo } = room;
-  const oldest = room.countedFromTs === null ? room.arrivals[0]?.id : room.oldestUnread;
+  const { readUpTo } = room.reading;
+  const oldest =
+    room.counting.countedFromTs === null ? room.counting.arrivals[0]?.id : room.counting.oldestUnread;
   const next = readUpTo
     ? room.timeline.filter(isSentMessage).find((one) => one.ts > readUpTo.ts && !isFolded(state, room, one))
         ?.id
     : oldest;
   // A message can be longer than the screen.
-  if (!next || (next === room.lastNextUnread && !room.hasJumped))
+  if (!next || (next === room.reading.lastNextUnread && room.reading.mode !== "jumped"))
     context.addEffect({ type: "page_down", inThread: false });
-  else jumpInRoom(context, room, (room.lastNextUnread = next), true);
-  room.hasJumped = false;
+  else jumpInRoom(context, room, (room.reading.lastNextUnread = next), true);
+  setJumped(room, false);
 }

@@ -103,9 +103,9 @@ test("without a connection a thread shows the room's replies, which the node's a
   expect(client.run(showInThread, "bob.2")).toEqual([{ type: "focus_composer", inThread: true }]);
   client.run(loadThread);
   client.run(openThread, "bob.1");
-  expect([shown(), client.state.thread, client.lobby.jumpedTo]).toMatchObject([
+  expect([shown(), client.state.thread, client.lobby.reading.jumpedTo]).toMatchObject([
     [2, true],
-    { phase: "open", jumpedTo: "bob.2" },
+    { phase: "open", reading: { jumpedTo: "bob.2" } },
     null,
   ]);
   client.node.messages = [wireMessage(1)];
@@ -191,7 +191,7 @@ test.each(["hi", "/me waves", "/urgent @bob help", "/reply yes"])(
     client.run(onScrolled, "lobby", false);
     client.run(changeDraft, line, true);
     client.run(submitComposer, "n1", true);
-    expect([only("send", client.takeSent()), client.lobby.following]).toMatchObject([
+    expect([only("send", client.takeSent()), client.lobby.reading.following]).toMatchObject([
       [{ reply_to: expect.any(String) }],
       false,
     ]);

@@ -90,9 +90,9 @@ export function openThread(context: UpdateContext, id: string): void {
 export function showInThread(context: UpdateContext, id: string): void {
   const { state } = context;
   if (!state.thread?.timeline.byId(id)) openThread(context, id);
-  if (state.thread) Object.assign(state.thread, { jumpedTo: id, returnsTo: null });
+  if (state.thread) Object.assign(state.thread.reading, { jumpedTo: id, returnsTo: null });
   const room = currentRoom(state);
-  if (room) room.jumpedTo = null;
+  if (room) room.reading.jumpedTo = null;
 }
 
 /** Fills the open thread with those of its messages that the room and the offline copy have. */

@@ -9,6 +9,7 @@ import { isWatched, type Room } from "../../machine/model/state";
 import { useChat } from "../context";
 import { Close, Up } from "../parts/icons";
 import type { VirtualList } from "./list/types";
+import { isOpening } from "../../machine/model/readState";
 
 export function FirstUnreadButton(props: {
   room: Room;
@@ -17,22 +18,23 @@ export function FirstUnreadButton(props: {
 }): JSX.Element {
   const { state, run } = useChat();
   const [seen, setSeen] = createSignal<string | null>(null);
-  const unseen = () => (props.room.firstUnread === seen() ? null : props.room.firstUnread);
+  const unseen = () => (props.room.reading.firstUnread === seen() ? null : props.room.reading.firstUnread);
   watchLine(unseen, props.view, props.list.shown, setSeen);
   createEffect(
     on(
       () => isWatched(state),
       (watched) => {
-        if (watched || props.room.firstUnread !== seen()) return;
+        if (watched || props.room.reading.firstUnread !== seen()) return;
         run(removeSeenLine, props.room.name);
       },
       { defer: true },
     ),
   );
   const isAbove = () => {
-    const { timeline, phase, opensAtUnread, jumpTarget } = props.room;
+    const { timeline, phase, reading } = props.room;
     const first = unseen();
-    if (first === null || phase !== "open" || opensAtUnread || jumpTarget !== null) return false;
+    if (first === null || phase !== "open" || isOpening(props.room) || reading.jumpTarget !== null)
+      return false;
     return timeline.indexOf(first) < timeline.indexOf(props.list.firstVisibleId() ?? "");
   };
   return (
@@ -40,7 +42,7 @@ export function FirstUnreadButton(props: {
       <div class="flex items-center rounded-full border border-line bg-raised text-sm font-medium shadow-float">
         <button
           class="flex items-center gap-1.5 rounded-full py-1.5 pl-2.5 hover:underline very-low:py-1"
-          onClick={() => run(jumpToMessage, props.room.name, props.room.firstUnread ?? "")}
+          onClick={() => run(jumpToMessage, props.room.name, props.room.reading.firstUnread ?? "")}
         >
           <Up class="size-4" />
           <span class="very-low:sr-only">First new message</span>
@@ -48,7 +50,7 @@ export function FirstUnreadButton(props: {
         <button
           class="px-2.5 py-2 text-muted hover:text-ink very-low:py-1"
           aria-label="Stay here"
-          onClick={() => setSeen(props.room.firstUnread)}
+          onClick={() => setSeen(props.room.reading.firstUnread)}
         >
           <Close class="size-4" />
         </button>

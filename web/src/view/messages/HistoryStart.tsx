@@ -24,7 +24,7 @@ export function HistoryStart(props: { room: Room; rendersAll: boolean }): JSX.El
             <p class="pb-6">{describeStoring(state)}</p>
           </Show>
         </Match>
-        <Match when={props.room.hasOlder}>
+        <Match when={props.room.history.hasOlder}>
           <p classList={{ pulse: hasNode(state) }} hidden={!props.rendersAll}>
             {hasNode(state) ? "Loading older messages…" : "Older messages need a connection."}
             <Show when={props.room.isCopy && state.offline.copy.pins(props.room.name)?.length}>

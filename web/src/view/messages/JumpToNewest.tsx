@@ -10,12 +10,15 @@ import { useChat } from "../context";
 import { markAsRead } from "../../machine/rooms/catchingUp";
 import { countText } from "../rooms/UnreadBadge";
 import { Down } from "../parts/icons";
+import { isHeld } from "../../machine/model/readState";
 
 export function JumpToNewest(props: { room: Room; focusNewest: () => void }): JSX.Element {
   const { run } = useChat();
   const shown = () =>
-    props.room.phase === "open" && (!props.room.following || props.room.hasNewer || isHeld());
-  const isHeld = () => (props.room.isHeldUnread || props.room.hasJumped) && props.room.unread > 0;
+    props.room.phase === "open" &&
+    (!props.room.reading.following || props.room.history.hasNewer || staysUnread());
+  const staysUnread = () =>
+    (isHeld(props.room) || props.room.reading.mode === "jumped") && props.room.unread > 0;
   let bar: HTMLDivElement | undefined;
   // Moves the focus to the newest message if the button disappears while it has the focus. This uses `createComputed`,
   // because that runs before Solid removes the button.

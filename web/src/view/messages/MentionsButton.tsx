@@ -34,7 +34,8 @@ export function MentionsButton(props: {
     if (isWatched(state)) for (const id of ids) if (isInView(id, props.view())) seen.add(id);
     setUnseen(ids.filter((id) => !seen.has(id) && !isInView(id, props.view())));
     // The node may count replies that the web app cannot tell from others.
-    const hasMore = props.room.hasNewer || props.room.timeline.indexOf(props.room.firstUnread ?? "") < 0;
+    const hasMore =
+      props.room.history.hasNewer || props.room.timeline.indexOf(props.room.reading.firstUnread ?? "") < 0;
     setUnloaded(hasMore ? Math.max(0, props.room.mentions - ids.length) : 0);
   };
   createEffect(
@@ -42,7 +43,7 @@ export function MentionsButton(props: {
       () => [
         props.list.shown(),
         props.list.firstVisibleId(),
-        props.room.firstUnread,
+        props.room.reading.firstUnread,
         props.room.mentions,
         isWatched(state),
       ],
@@ -70,7 +71,8 @@ export function MentionsButton(props: {
 
 /** Returns the ids of the loaded mentions from the "New" line on. */
 function newMentions(state: State, room: Room): string[] {
-  const { firstUnread, timeline } = room;
+  const { timeline } = room;
+  const { firstUnread } = room.reading;
   const first = firstUnread === null ? -1 : timeline.indexOf(firstUnread);
   if (first < 0) return [];
   return timeline

@@ -47,8 +47,8 @@ export function MessageLog(props: { room: Room }): JSX.Element {
     folding().pointers.has(item.id) || item.kind === "notice" || isMessage(item);
   /** The "New" line stands above the first unread item that has a row. */
   const firstNew = createMemo(() => {
-    const { timeline, firstUnread } = props.room;
-    const at = timeline.indexOf(firstUnread ?? "");
+    const { timeline, reading } = props.room;
+    const at = timeline.indexOf(reading.firstUnread ?? "");
     return at < 0 ? undefined : timeline.slice(at, timeline.length).find(isShown)?.id;
   });
   const [lastFocusedId, setLastFocusedId] = createSignal<string | null>(null);
@@ -61,10 +61,10 @@ export function MessageLog(props: { room: Room }): JSX.Element {
     timeline: () => props.room.timeline,
     isShown,
     rendersAll,
-    following: () => props.room.following,
+    following: () => props.room.reading.following,
     setFollowing: (following) => run(onScrolled, props.room.name, following),
-    onNearTop: () => props.room.hasOlder && run(inCurrentRoom, requestOlder),
-    onNearEnd: () => props.room.hasNewer && run(inCurrentRoom, requestNewer),
+    onNearTop: () => props.room.history.hasOlder && run(inCurrentRoom, requestOlder),
+    onNearEnd: () => props.room.history.hasNewer && run(inCurrentRoom, requestNewer),
     onRendered: (shown) => {
       setArticlePositions(props.room, shown, content, isMessage);
       queueMicrotask(followIfAtEnd);
@@ -72,8 +72,15 @@ export function MessageLog(props: { room: Room }): JSX.Element {
   });
   /** If all messages below the target of a jump fit into the view, the reader is at the end without any scrolling. */
   const followIfAtEnd = () => {
-    const { name, following, hasNewer, jumpTarget } = props.room;
-    if (following || hasNewer || jumpTarget !== null || !rendersAll() || !view.isConnected) return;
+    const { name, reading, history } = props.room;
+    if (
+      reading.following ||
+      history.hasNewer ||
+      reading.jumpTarget !== null ||
+      !rendersAll() ||
+      !view.isConnected
+    )
+      return;
     if (list.isCurrent() && view.scrollHeight - view.scrollTop - view.clientHeight <= 1)
       run(onScrolled, name, true);
   };
@@ -84,7 +91,7 @@ export function MessageLog(props: { room: Room }): JSX.Element {
       .map(({ id }) => id);
   // Only one message is in the tab order; the arrow keys reach the others.
   const isStop = createSelector(() =>
-    tabStop(shownIds(), lastFocusedId(), list.firstVisibleId(), props.room.following),
+    tabStop(shownIds(), lastFocusedId(), list.firstVisibleId(), props.room.reading.following),
   );
   const rows = createMemo(
     mapArray(
@@ -119,11 +126,11 @@ export function MessageLog(props: { room: Room }): JSX.Element {
     on(
       () => [
         props.room.timeline,
-        props.room.following,
-        props.room.firstUnread,
-        props.room.jumpTarget,
-        props.room.hasOlder,
-        props.room.hasNewer,
+        props.room.reading.following,
+        props.room.reading.firstUnread,
+        props.room.reading.jumpTarget,
+        props.room.history.hasOlder,
+        props.room.history.hasNewer,
         rendersAll(),
         state.connection.phase,
       ],
@@ -149,10 +156,14 @@ export function MessageLog(props: { room: Room }): JSX.Element {
         hasPendingRequest(state, (request) => "mode" in request && request.mode === "newer")
       ),
     show: (index) =>
-      list.scrollToIndex(index, props.room.isQuietJump ? "top" : "middle", props.room.jumpOffset),
+      list.scrollToIndex(
+        index,
+        props.room.reading.isQuietJump ? "top" : "middle",
+        props.room.reading.jumpOffset,
+      ),
     row: (id) => view.querySelector<HTMLElement>(`article[data-message-id="${CSS.escape(id)}"]`),
     done: () => {
-      const target = findMessage(props.room, props.room.jumpedTo ?? "");
+      const target = findMessage(props.room, props.room.reading.jumpedTo ?? "");
       run(finishJump, props.room.name);
       if (target && isFolded(state, props.room, target)) run(showInThread, target.id);
     },
@@ -191,7 +202,7 @@ export function MessageLog(props: { room: Room }): JSX.Element {
   );
 }
 
-function isLastLoaded({ timeline, jumpTarget }: Room): boolean {
+function isLastLoaded({ timeline, reading: { jumpTarget } }: Room): boolean {
   return jumpTarget !== null && lastSent(timeline)?.id === jumpTarget;
 }
 
@@ -234,7 +245,7 @@ function toNavigableList(
     show: (index) => list.scrollToIndex(index, "nearest"),
     showNewest: () => {
       list.scrollToIndex(newestIndex(room, isMessage), "nearest");
-      if (room.hasNewer || !room.following) run(inCurrentRoom, goToNewest);
+      if (room.history.hasNewer || !room.reading.following) run(inCurrentRoom, goToNewest);
     },
   };
 }
@@ -255,7 +266,7 @@ function setArticlePositions(
   content: HTMLElement,
   isMessage: IsMessage,
 ): void {
-  const known = !room.hasOlder && !room.hasNewer && room.phase === "open";
+  const known = !room.history.hasOlder && !room.history.hasNewer && room.phase === "open";
   const messages = known ? room.timeline.filter(isMessage) : [];
   const shown = [...entries.values()].map(({ item }) => item).filter(isMessage);
   let position = -1;

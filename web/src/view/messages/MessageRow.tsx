@@ -67,7 +67,8 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
     !message().deleted &&
     (notifiesUser(state, message().text, replyTo()) ||
       (replyTo() !== null && state.attention.replies.includes(message().id)));
-  const isJumpedTo = () => props.room.jumpedTo === message().id && props.room.jumpTarget === null;
+  const isJumpedTo = () =>
+    props.room.reading.jumpedTo === message().id && props.room.reading.jumpTarget === null;
   const hasFiles = () => !message().deleted && message().text.includes("files/");
   const grouped = createMemo(
     () => replyTo() === null && !urgent() && !props.isBelowLine && continuesGroup(props.previous, message()),

@@ -18,16 +18,16 @@ interface JumpOptions {
 
 export function createJumpEffect({ room, ready, show, row, done }: JumpOptions): void {
   createEffect(() => {
-    const id = room().jumpTarget;
+    const id = room().reading.jumpTarget;
     // If the timeline is empty, the room's messages are still loading.
     if (id === null || !ready() || room().timeline.length === 0) return;
     let frame = 0;
     const attempt = (left: number) => {
       // Runs in the next frame, after all other changes to the scroll position and the focus.
       frame = requestAnimationFrame(() => {
-        if (room().jumpTarget !== id) return;
+        if (room().reading.jumpTarget !== id) return;
         show(room().timeline.indexOf(id));
-        if (room().isQuietJump) return done();
+        if (room().reading.isQuietJump) return done();
         if (!row(id) && left > 0) return attempt(left - 1);
         done();
       });

@@ -13,7 +13,7 @@ export function useReading(room: () => Room, list: () => VirtualList, view: () =
   let timer: ReturnType<typeof setTimeout> | undefined;
   const look = () => {
     timer = undefined;
-    if (room().unread === 0 && !room().hasJumped) return;
+    if (room().unread === 0 && room().reading.mode !== "jumped") return;
     const { top, bottom } = view().getBoundingClientRect();
     const seen = [
       ...view().querySelectorAll<HTMLElement>("article[data-status=sent], [data-pointer-id]"),
@@ -31,7 +31,7 @@ export function useReading(room: () => Room, list: () => VirtualList, view: () =
       () => [
         list().shown(),
         list().firstVisibleId(),
-        room().jumpTarget,
+        room().reading.jumpTarget,
         room().unread,
         isWatched(state),
         state.isRoomCovered,

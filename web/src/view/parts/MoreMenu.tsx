@@ -199,9 +199,9 @@ function privateRoomItems(state: State, room: Room, common: MenuItem[]): MenuIte
 }
 
 /** Returns whether the room looks empty. The server checks again before it removes the room. */
-function isRemovable({ connection }: State, { phase, total, hasOlder, timeline }: Room): boolean {
+function isRemovable({ connection }: State, { phase, total, history, timeline }: Room): boolean {
   const hasMessages = timeline.some((item) => item.kind === "message" && !item.deleted);
-  return connection.phase === "up" && phase === "open" && total <= 1 && !hasOlder && !hasMessages;
+  return connection.phase === "up" && phase === "open" && total <= 1 && !history.hasOlder && !hasMessages;
 }
 
 function removeRoomItem(room: string): MenuItem {

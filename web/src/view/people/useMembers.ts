@@ -9,8 +9,8 @@ import { forgetManyShown } from "../../machine/session/onDemand";
 export function useMembers(room: () => Room): void {
   const { state, run } = useChat();
   const version = createMemo(() => {
-    const { name, phase, catchUpPages } = room();
-    if (isDirect(name) || isPrivate(name) || phase !== "open" || catchUpPages !== null) return null;
+    const { name, phase, history } = room();
+    if (isDirect(name) || isPrivate(name) || phase !== "open" || history.catchUpPages !== null) return null;
     if (state.connection.phase !== "up" || state.directory.size === 0) return null;
     // No notice of the room tells of a new member of the lobby, or of a guest who has set a password.
     const members = state.onDemand.lacksPeople

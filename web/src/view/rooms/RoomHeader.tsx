@@ -44,7 +44,8 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
   const unread = () =>
     state.rooms.some((room) => unreadCount(state, room) > 0 && room.name !== state.current);
   /** All that the title counts, except the mentions in this room. */
-  const unseenElsewhere = () => unseenCount(state) - mentionCount(props.room) + props.room.mentionsInThreads;
+  const unseenElsewhere = () =>
+    unseenCount(state) - mentionCount(props.room) + props.room.counting.mentionsInThreads;
   return (
     <header class="flex min-h-14 flex-none items-center gap-1 border-b border-line px-2 py-0.5 max-[22.5rem]:gap-0 max-[22.5rem]:px-1 sm:px-4 low:min-h-11 low:py-0">
       <button

@@ -61,7 +61,9 @@ export function RoomList(): JSX.Element {
   const [showsOlder, setShowsOlder] = createSignal(false);
   const older = createMemo(() => {
     const conversations = sorted().filter((room) => sectionOf(room) === "conversations");
-    return new Set(conversations.sort((a, b) => b.newestTs - a.newestTs).slice(RECENT_CONVERSATIONS));
+    return new Set(
+      conversations.sort((a, b) => b.history.newestTs - a.history.newestTs).slice(RECENT_CONVERSATIONS),
+    );
   });
   const listed = createMemo(() => sorted().filter(isListed));
   const links = (section: string) => (

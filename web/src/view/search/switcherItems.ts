@@ -98,7 +98,7 @@ function allSwitcherItems(state: State): SwitcherItem[] {
   const uids = new Map([...state.directory].map(({ name, uid }) => [name, uid]));
   for (const room of state.rooms) for (const user of room.users) uids.set(user.name, user.uid);
   const joined: SwitcherItem[] = [...state.rooms]
-    .sort((a, b) => b.newestTs - a.newestTs)
+    .sort((a, b) => b.history.newestTs - a.history.newestTs)
     .map((room) => {
       const direct = isDirect(room.name);
       const name = titleOf(room);

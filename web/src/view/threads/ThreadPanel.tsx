@@ -27,6 +27,7 @@ import { SidePanel } from "../parts/SidePanel";
 import { repliesText } from "./ThreadSummaryLine";
 import { followThread, readThread, requestThreadState } from "../../machine/threads/following";
 import { Divider } from "../messages/Divider";
+import type { TopMessage } from "../../machine/model/readState";
 
 /** A reader within this many pixels of the end stays at the end when a reply arrives. */
 const END_SLACK_PX = 48;
@@ -67,13 +68,13 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
   let view!: HTMLDivElement;
   let content!: HTMLDivElement;
   let lastRead = "";
-  let restored: Room["returnsTo"] = null;
+  let restored: TopMessage | null = null;
   const [isAtEnd, setAtEnd] = createSignal(true);
   const firstUnread = () => state.attention.openThread?.first_unread;
-  const jumpedTo = createMemo(() => props.thread.timeline.byId(props.thread.jumpedTo ?? "")?.id);
+  const jumpedTo = createMemo(() => props.thread.timeline.byId(props.thread.reading.jumpedTo ?? "")?.id);
   const isLoaded = createMemo(() => props.thread.phase === "open" && state.attention.openThread !== null);
   const returnsTo = createMemo(() => {
-    const top = props.thread.returnsTo;
+    const top = props.thread.reading.returnsTo;
     return top && props.thread.timeline.byId(top.id) ? top : null;
   });
   createEffect(() => {

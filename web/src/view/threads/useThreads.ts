@@ -15,10 +15,10 @@ const MESSAGES_AHEAD = 80;
 export function useThreads(room: () => Room, list: () => VirtualList): void {
   const { state, run } = useChat();
   createEffect(() => {
-    const { name, timeline, threads, phase, catchUpPages } = room();
+    const { name, timeline, threads, phase, history } = room();
     if (
       phase !== "open" ||
-      catchUpPages !== null ||
+      history.catchUpPages !== null ||
       state.connection.phase !== "up" ||
       !state.counts.hasAnswer
     )
