@@ -5,8 +5,9 @@ use std::os::unix::fs::PermissionsExt;
 use std::process::{Child, Command, Stdio};
 use std::time::Instant;
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
+use crate::support::cluster::wait_until;
 use crate::support::programs::{DEADLINE, RunningProgram, Workspace, path_str, pause_between_runs};
 use crate::support::reusable_address;
 use crate::web::tls::CertificateFiles;
@@ -155,8 +156,8 @@ fn a_forgotten_node_is_no_longer_dialed_although_join_names_it() {
     finding(&space, &[], "ok", "ports");
 }
 
-#[test]
-fn two_nodes_that_have_forgotten_each_other_link_again_when_the_second_starts() {
+#[tokio::test]
+async fn two_nodes_that_have_forgotten_each_other_link_again_when_the_second_starts() {
     let space = Workspace::new();
     let ports = [(); 2].map(|()| reusable_address().to_string());
     let start = |name: &str, port: usize| {
@@ -172,14 +173,15 @@ fn two_nodes_that_have_forgotten_each_other_link_again_when_the_second_starts() 
         let peers = ["--peer", &ports[port], "--join", &ports[1 - port]];
         space.start("chat-node", &[&own[..], &peers].concat())
     };
-    let wait_linked = || {
-        let began = Instant::now();
-        while !finding(&space, &[], "ok", "ports").contains("2 nodes") {
-            assert!(began.elapsed() < DEADLINE);
-        }
-    };
     let nodes = [start("n1", 0), start("n2", 1)];
-    wait_linked();
+    // A link is not enough: a node that stops before it serves is still new at its next start, and waits for `--join`.
+    for node in &nodes {
+        let mut client = node.connect().await;
+        wait_until("the node serves", async || {
+            client.request(json!({"type": "node_state"})).await["serves"] == true
+        })
+        .await;
+    }
     for node in nodes {
         node.stop();
     }
@@ -191,7 +193,10 @@ fn two_nodes_that_have_forgotten_each_other_link_again_when_the_second_starts() 
         node.stop();
     }
     let _nodes = [start("n1", 0), start("n2", 1)];
-    wait_linked();
+    wait_until("the nodes are linked", async || {
+        finding(&space, &[], "ok", "ports").contains("2 nodes")
+    })
+    .await;
 }
 
 #[test]
