@@ -35,7 +35,7 @@ use std::process::ExitCode;
 use chat_client::bridge_stream;
 use clap::CommandFactory;
 
-use self::command_line::spellings;
+use self::command_line::spellings::{self, with_default_command};
 use self::commands::{Chat, Passed};
 use self::process::exit_error::{ExitError, failure};
 use self::process::{logging, open_files};
@@ -44,7 +44,7 @@ use self::programs::tui::options::Tui;
 use self::programs::web::options::{Web, encrypted_network};
 use self::programs::{node, ssh_session, tui, web};
 use self::settings::bundle::SettingsSource;
-use self::settings::config_layers::{ConfigLayers, with_default_command};
+use self::settings::config_layers::ConfigLayers;
 use self::settings::shared_options::Common;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

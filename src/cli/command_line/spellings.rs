@@ -23,7 +23,7 @@ use crate::cli::process::exit_error::{ExitError, usage_error};
 use crate::cli::saved_chats::identity::login_name;
 use crate::cli::saved_chats::names;
 use crate::cli::settings::bundle::SettingsSource;
-use crate::cli::settings::config_layers::{ConfigLayers, with_default_command};
+use crate::cli::settings::config_layers::ConfigLayers;
 
 /// The commands that connect as a client, and take `--chat` in place of `--node`.
 pub(super) const CLIENT_COMMANDS: [&str; 7] =
@@ -79,6 +79,17 @@ fn read(line: &[OsString], layers: ConfigLayers) -> Result<ChatCommand, ExitErro
         up.source = source;
     }
     Ok(command)
+}
+
+/// Adds the default command: `chat` alone means `chat up`.
+pub(in crate::cli) fn with_default_command(mut arguments: Vec<OsString>) -> Vec<OsString> {
+    let stands_alone = ["-h", "--help", "-V", "--version"];
+    let first = arguments.get(1).and_then(|first| first.to_str());
+    let is_option = first.is_some_and(|first| first.starts_with('-'));
+    if arguments.len() <= 1 || (is_option && !first.is_some_and(|f| stands_alone.contains(&f))) {
+        arguments.insert(arguments.len().min(1), OsString::from("up"));
+    }
+    arguments
 }
 
 /// Turns `chat help X` into `chat X --help`, and `chat --chat NAME X` into `chat X --chat NAME`.
@@ -231,6 +242,19 @@ mod tests {
         match parse(line.split(' ').map(Into::into).collect()) {
             Err(ExitError::Usage(error)) if error.exit_code() == 2 => error.to_string(),
             other => panic!("{line}: {other:?}"),
+        }
+    }
+
+    #[test]
+    fn chat_without_a_command_runs_chat_up() {
+        let words = |line: &str| Vec::from_iter(line.split_whitespace().map(OsString::from));
+        for (line, expected) in [
+            ("chat", "chat up"),
+            ("chat --no-web", "chat up --no-web"),
+            ("chat --help", "chat --help"),
+            ("chat send x", "chat send x"),
+        ] {
+            assert_eq!(with_default_command(words(line)), words(expected));
         }
     }
 

@@ -13,5 +13,6 @@ pub(super) mod file_servers;
 pub(super) mod import_host;
 pub(super) mod node_choice;
 pub(super) mod requests;
+mod room_lookup;
 pub(super) mod script_client;
 pub(super) mod target;

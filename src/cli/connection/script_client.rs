@@ -9,14 +9,10 @@ use chat_client::fitness_text::fitness_notice;
 use chat_client::ssh_bridge::{self, SshBridge};
 use chat_client::token_verdict::{TokenOwner, TokenVerdict};
 use chat_client::{Client, ClientEvent, Command, Handle, Options, Seek};
-use chat_common::nearest_word::nearest;
 use chat_protocol::accounts::{APP_TOKEN_PREFIX, Access};
 use chat_protocol::health::{Fitness, Health};
 use chat_protocol::server::{Role, Session};
-use chat_protocol::{
-    ClientFrame, ErrorCode, FIRST_ROOM, HistoryRange, Re, RoomRef, ServerFrame, UserName, answer,
-    request,
-};
+use chat_protocol::{ClientFrame, ErrorCode, Re, ServerFrame, UserName, answer, request};
 use chat_tui::{NOT_ADMIN_TEXT, UPDATE_INTERVAL_MS};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
@@ -31,9 +27,6 @@ use crate::cli::process::stop_signal;
 use crate::cli::saved_chats::identity::{SavedIdentity, token_user};
 use crate::cli::saved_chats::names;
 use crate::cli::settings::shared_options::Person;
-
-/// How long to wait for the list of rooms, in which the client looks for a room with a similar name.
-const LIST_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// How long `send` and `tail` wait for a server that has worked before, which may be restarting.
 const RESTART_WAIT: Duration = Duration::from_secs(30);
@@ -89,7 +82,7 @@ pub(crate) struct ScriptClient {
     pub identity: SavedIdentity,
     /// Why a server has rejected the saved token, if one has.
     pub token_verdict: Option<TokenVerdict>,
-    program: &'static str,
+    pub(super) program: &'static str,
     /// The latest session, with the address of its server.
     session: Option<(String, Session)>,
     /// Events that have arrived during a request.
@@ -473,51 +466,6 @@ impl ScriptClient {
                 event => self.kept.push_back(event),
             }
         }
-    }
-
-    /// Returns whether the room exists. Does not join the room, because joining a missing room would create it.
-    pub(crate) async fn room_exists(&mut self, room: &RoomRef) -> Result<bool, ExitError> {
-        let question = request::History {
-            room: room.clone(),
-            range: HistoryRange::Newest,
-            limit: Some(1),
-        };
-        let answer = self.ask(question).await?;
-        Ok(!answer.is_err_and(|error| error.code == ErrorCode::NoSuchRoom))
-    }
-
-    /// Tells the user that this program has created the room, because the user may have misspelt the name.
-    pub(crate) async fn report_new_room(&mut self, room: &RoomRef) {
-        if let Some(notice) = self.new_room_notice(room).await {
-            print_notice(self.program, &notice);
-        }
-    }
-
-    pub(crate) async fn new_room_notice(&mut self, room: &RoomRef) -> Option<String> {
-        // The default room needs no notice, because its name cannot be a typo.
-        if room.to_string() == FIRST_ROOM {
-            return None;
-        }
-        let meant = self.suggest_room(room).await;
-        Some(format!("{room} is a new room{meant}"))
-    }
-
-    /// Returns `; did you mean NAME?` if a room with a similar name exists, else an empty string. Drops the events that
-    /// arrive while it waits for the list of rooms.
-    pub(crate) async fn suggest_room(&mut self, room: &RoomRef) -> String {
-        let similar = self.similar_room(room).await;
-        similar.map_or(String::new(), |name| format!("; did you mean {name}?"))
-    }
-
-    pub(crate) async fn similar_room(&mut self, room: &RoomRef) -> Option<String> {
-        let answer = timeout(LIST_TIMEOUT, self.ask(request::Rooms {})).await;
-        let rooms = answer.ok()?.ok()?.ok()?.rooms;
-        let typed = room.to_string();
-        let others = rooms.iter().map(|info| info.room.as_str());
-        let others = others.filter(|name| *name != typed && !name.starts_with('@'));
-        let private = format!("&{typed}");
-        let similar = nearest(&typed, others.clone()).or_else(|| nearest(&private, others));
-        similar.map(str::to_owned)
     }
 
     fn explain_withheld_token(&self) {

@@ -1,38 +1,37 @@
 //! Merges the settings of a program: a command line option overrides an environment variable, which overrides the
 //! configuration file, which overrides the default.
 //!
-//! Each of these sources is a layer. The values of all layers become one command line, and clap parses it. So every
-//! layer has the same names, formats and checks. If values of two layers conflict, only the overriding layer's value is
-//! used.
+//! Each of these sources is a layer. If values of two layers conflict, only the overriding layer's value is used. clap
+//! takes values only as arguments, so the merged values go to it in that form. Every layer thus has the same names,
+//! formats and checks, and the settings need no second schema.
+
+mod command_tree;
+mod errors;
+mod help;
+mod warnings;
 
 use std::ffi::{OsStr, OsString};
 use std::os::unix::ffi::OsStrExt;
-use std::os::unix::fs::PermissionsExt;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::builder::ValueParser;
-use clap::error::{ContextKind, ContextValue, ErrorKind};
+use clap::error::ErrorKind;
 use clap::parser::ValueSource;
 use clap::{Arg, ArgMatches, Command, Parser};
 
+pub(crate) use self::command_tree::configurable_commands;
+use self::command_tree::{has_settings, map_args, named_command};
+use self::errors::explain_clap_error;
 use super::address::QUOTES;
 use super::bundle::{Override, SettingsSource};
-use super::ignored_settings::Server;
 use super::option_values::{self, escape_invisible};
 use super::secret::SECRET_VARIABLE;
 use super::{config_file, dirs};
-use crate::cli::command_line::help::with_grouped_commands;
-use crate::cli::command_line::option_groups::with_grouped_options;
+use crate::cli::Program;
 use crate::cli::command_line::usage_hints::CommandLine;
 use crate::cli::commands::export::Export;
 use crate::cli::commands::send::Send;
 use crate::cli::process::exit_error::{ExitError, print_notice, usage_error};
-use crate::cli::{Program, clap_definition};
-
-/// Options of the terminal client that people rarely change: `-h` omits them, and `--help` has them.
-const HIDDEN_IN_HELP: [&str; 7] = [
-    "ca", "images", "keys", "plain", "no_joins", "chats", "save_as",
-];
 
 /// Options that count only on the command line. A script that has its own `$CHAT_FILE` must not upload that file.
 pub(super) const ONLY_TYPED: [&str; 15] = [
@@ -196,43 +195,6 @@ impl ConfigLayers {
         Ok(given)
     }
 
-    fn name_ignored(&self, command: &Command, given: &[LayerValue<'_>], file: Option<&Path>) {
-        let server = Server {
-            program: self.program,
-            command,
-            given: given
-                .iter()
-                .filter_map(|option| option.arg.get_long())
-                .collect(),
-            is_checking: !values_of(given, "check_config").is_empty(),
-        };
-        let mut lines = server.ignored_keys(&file.map_or(Vec::new(), config_file::all_keys));
-        lines.extend(server.ignored_variables(|name| {
-            std::env::var_os(name).is_some_and(|value| !value.is_empty())
-        }));
-        lines.iter().for_each(|line| print_notice("warning", line));
-    }
-
-    /// Warns if the file has a URL with a login, and all users of the machine can read it.
-    fn warn_of_readable_password(&self, path: &Path, settings: &[config_file::Setting]) {
-        let mode = std::fs::metadata(path).map_or(0, |file| file.permissions().mode());
-        let has_login = |setting: &&config_file::Setting| {
-            mode & 0o004 != 0 && setting.values.iter().any(|url| url.contains('@'))
-        };
-        for setting in settings.iter().filter(has_login) {
-            let (service, place) = match &setting.key[..] {
-                "nats" => ("NATS", "a file for nats-credentials".to_owned()),
-                "smtp" => ("SMTP", format!("${}", self.variable_name("smtp"))),
-                _ => continue,
-            };
-            let path = path.display();
-            let warning = format!(
-                "all users may read the {service} password in {path}: move it to {place}, or chmod o-r {path}"
-            );
-            print_notice(self.program.name(), &warning);
-        }
-    }
-
     /// Parses only the command line, without the environment variables and the configuration file. Each value stays as
     /// the user typed it.
     fn parse_arguments(
@@ -381,85 +343,6 @@ impl ConfigLayers {
         let name = format!("{}_{long}", self.program.name());
         name.to_uppercase().replace('-', "_")
     }
-
-    /// Returns the message if `error` is about an invalid value, else `None`. If the value came from an environment
-    /// variable, the message names the variable instead of the option, which the user did not type.
-    fn value_error(&self, error: &clap::Error, given: &[LayerValue<'_>]) -> Option<ExitError> {
-        let said = |kind| match error.get(kind) {
-            Some(ContextValue::String(text)) => Some(text.clone()),
-            Some(_) | None => None,
-        };
-        if error.kind() != ErrorKind::ValueValidation {
-            return None;
-        }
-        let option = said(ContextKind::InvalidArg)?;
-        let value = said(ContextKind::InvalidValue)?;
-        let of_variable = given.iter().find_map(|given| {
-            let long = given.arg.get_long()?;
-            let is_this = option.split([' ', '=']).next() == Some(&format!("--{long}"));
-            (is_this && given.layer == Layer::Variable).then(|| self.variable_name(long))
-        });
-        let may_show = !option.starts_with("--nats") && !option.starts_with("--smtp");
-        let place = of_variable.unwrap_or(option);
-        if !may_show {
-            // The URL of a NATS or SMTP server can contain a password.
-            let why = config_file::error_reason(error);
-            return Some(usage_error(format!("invalid value for '{place}': {why}")));
-        }
-        let value = escape_invisible(OsStr::new(&value));
-        let why = config_file::error_reason(error);
-        Some(usage_error(format!(
-            "invalid value '{value}' for '{place}': {why}"
-        )))
-    }
-
-    /// Adds to each option the name of its environment variable, so that the help and the man page show it.
-    pub(crate) fn with_variables(&self, bare: Command) -> Command {
-        let with_variable = |arg: Arg| match self.variable_of(&arg) {
-            Some(variable) => arg.env(variable).hide_env_values(true),
-            None => arg,
-        };
-        map_args(bare, &with_variable)
-    }
-
-    /// If `error` is clap's help, returns the shorter help of [`ConfigLayers::short_help`] in its place.
-    fn with_own_help(&self, error: clap::Error, arguments: &[OsString]) -> clap::Error {
-        if error.kind() != ErrorKind::DisplayHelp {
-            return error;
-        }
-        let own = self.short_help().try_get_matches_from(arguments).err();
-        own.filter(|own| own.kind() == error.kind())
-            .unwrap_or(error)
-    }
-
-    /// Groups the commands and the options, and shortens the terminal client's help to one screen. Hides each option's
-    /// environment variable, because a note at the end of the help explains the variables.
-    fn short_help(&self) -> Command {
-        let command = clap_definition(self.program);
-        if self.program == Program::Chat {
-            let shortened = |arg: Arg| match arg.get_id().as_str() {
-                "log" => arg.help("error, warn, info or debug [default: warn]"),
-                "config" => arg.help("Configuration file [default: ~/.config/chat/config.toml]"),
-                _ => arg,
-            };
-            let command = map_args(command, &shortened);
-            let grouped = |part| with_grouped_options(part, self.program.table());
-            return with_grouped_commands(command.mut_subcommands(grouped));
-        }
-        if self.program != Program::Tui {
-            return with_grouped_options(command, self.program.table());
-        }
-        let command = command.mut_args(|arg| {
-            let is_setting = HIDDEN_IN_HELP.contains(&arg.get_id().as_str());
-            arg.hide_env(true).hide_short_help(is_setting)
-        });
-        let command = command.mut_arg("config", |arg| {
-            arg.help("Settings [default: ~/.config/chat/config.toml]")
-        });
-        command.mut_arg("log", |arg| {
-            arg.help("Log level, such as `info` [default: off]")
-        })
-    }
 }
 
 impl LayerValue<'_> {
@@ -493,23 +376,6 @@ impl LayerValue<'_> {
     fn is_active(&self) -> bool {
         !option_values::is_flag(self.arg) || self.values[0] == "true"
     }
-}
-
-/// Returns clap's error with a hint. Control characters in the typed text are escaped for the terminal.
-fn explain_clap_error(typed: CommandLine<'_>, mut error: clap::Error) -> ExitError {
-    typed.add_hint(&mut error);
-    let typed = [
-        ContextKind::InvalidArg,
-        ContextKind::InvalidValue,
-        ContextKind::InvalidSubcommand,
-    ];
-    for kind in typed {
-        if let Some(ContextValue::String(text)) = error.get(kind) {
-            let text = escape_invisible(OsStr::new(text));
-            error.insert(kind, ContextValue::String(text));
-        }
-    }
-    ExitError::Usage(Box::new(error))
 }
 
 /// Returns the options that the user gave on the command line.
@@ -603,67 +469,6 @@ fn parse_flag(value: &OsStr, variable: &str) -> Result<OsString, ExitError> {
             escape_invisible(value)
         ))),
     }
-}
-
-/// Returns the subcommands with which the arguments begin, such as `import irc`, and the last of them with the global
-/// options that it inherits.
-fn named_command<'a>(program: &Command, arguments: &'a [OsString]) -> (Vec<&'a str>, Command) {
-    let mut path = Vec::new();
-    let mut command = program;
-    let mut inherited = Vec::new();
-    for name in arguments.iter().skip(1).map_while(|word| word.to_str()) {
-        let Some(inner) = command.find_subcommand(name) else {
-            break;
-        };
-        inherited.extend(command.get_arguments().filter(|arg| arg.is_global_set()));
-        path.push(name);
-        command = inner;
-    }
-    inherited.retain(|arg| {
-        command
-            .get_arguments()
-            .all(|own| own.get_id() != arg.get_id())
-    });
-    (path, command.clone().args(inherited))
-}
-
-/// Returns whether variables and the file set the command's own options. That takes a `--config` of its own: the global
-/// one of a noun configures only the connection.
-fn has_settings(command: &Command) -> bool {
-    let mut options = command.get_arguments();
-    options.any(|arg| arg.get_id() == "config" && !arg.is_global_set())
-}
-
-/// Returns the commands whose options the program's table in the configuration file can set: this one, or some of those
-/// below it.
-pub(crate) fn configurable_commands(command: &Command) -> Vec<&Command> {
-    if has_settings(command) {
-        return vec![command];
-    }
-    command
-        .get_subcommands()
-        .flat_map(configurable_commands)
-        .collect()
-}
-
-/// Changes the options of the [`configurable_commands`].
-fn map_args(command: Command, change: &dyn Fn(Arg) -> Arg) -> Command {
-    if has_settings(&command) {
-        command.mut_args(change)
-    } else {
-        command.mut_subcommands(|inner| map_args(inner, change))
-    }
-}
-
-/// Adds the default command: `chat` alone means `chat up`.
-pub(crate) fn with_default_command(mut arguments: Vec<OsString>) -> Vec<OsString> {
-    let stands_alone = ["-h", "--help", "-V", "--version"];
-    let first = arguments.get(1).and_then(|first| first.to_str());
-    let is_option = first.is_some_and(|first| first.starts_with('-'));
-    if arguments.len() <= 1 || (is_option && !first.is_some_and(|f| stands_alone.contains(&f))) {
-        arguments.insert(arguments.len().min(1), OsString::from("up"));
-    }
-    arguments
 }
 
 #[cfg(test)]

@@ -1,5 +1,5 @@
 use super::*;
-use crate::cli::Program;
+use crate::cli::clap_definition;
 use crate::cli::commands::{Chat, ChatCommand};
 use crate::cli::programs::node::options::NodeArgs;
 use crate::cli::programs::tui::options::Tui;
@@ -217,16 +217,4 @@ fn chat_tui_accepts_node_addresses_without_the_node_option() {
             .unwrap_err()
             .contains("from 1 to 65535")
     );
-}
-
-#[test]
-fn chat_without_a_command_runs_chat_up() {
-    for (line, expected) in [
-        ("chat", "chat up"),
-        ("chat --no-web", "chat up --no-web"),
-        ("chat --help", "chat --help"),
-        ("chat send x", "chat send x"),
-    ] {
-        assert_eq!(with_default_command(words(line)), words(expected));
-    }
 }
