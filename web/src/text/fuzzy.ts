@@ -24,13 +24,28 @@ export function fuzzyScore(query: string, name: string): number {
   return Math.max(1, score - gaps * 15);
 }
 
-/** Returns the matches, best first. Matches with equal scores keep their order. */
-export function bestMatches<T>(query: string, all: T[], nameOf: (item: T) => string): T[] {
+/**
+ * Returns the matches, best first. Every picker ranks with this function: an exact name beats every score, also that of
+ * a picker's own `scoreOf`. Matches with equal scores keep their order.
+ */
+export function bestMatches<T>(
+  query: string,
+  all: T[],
+  nameOf: (item: T) => string,
+  scoreOf = (item: T) => fuzzyScore(query, nameOf(item)),
+): T[] {
   return all
-    .map((item) => ({ item, score: fuzzyScore(query, nameOf(item)) }))
+    .map((item) => ({ item, score: scoreOf(item) }))
     .filter(({ score }) => score > 0)
-    .sort((a, b) => b.score - a.score)
+    .map((match) => ({ ...match, exactness: exactness(query, nameOf(match.item)) }))
+    .sort((a, b) => b.exactness - a.exactness || b.score - a.score)
     .map(({ item }) => item);
+}
+
+/** Returns 2 for the same name, 1 if only accents differ, and otherwise 0. Letter case does not count. */
+function exactness(query: string, name: string): number {
+  if (query.normalize().toLowerCase() === name.normalize().toLowerCase()) return 2;
+  return foldText(query) === foldText(name) ? 1 : 0;
 }
 
 /** Returns the text in lower case and without accents. */

@@ -1,17 +1,15 @@
 /** Asks where to forward a message. Its words and copies of its files then wait in that room's composer. */
-import { createSignal, For, onMount, Show, untrack, type JSX } from "solid-js";
+import { createMemo, createSignal, For, onMount, Show, untrack, type JSX } from "solid-js";
 import { uploadsOf } from "../../browser/files/uploads";
 import { forwardWords } from "../../machine/files/forwarding";
 import { findShownMessage } from "../../machine/messages/composer";
 import { currentRoom, placeName } from "../../machine/model/state";
-import { knownPeople } from "../../machine/people/knownPeople";
-import { sortedRooms } from "../../machine/rooms/rooms";
 import { attachmentsOf } from "../../text/fileLinks";
-import { bestMatches } from "../../text/fuzzy";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { AccountDialog, useClose } from "../parts/accountParts";
 import { useSettledMatches } from "../parts/useOnDemand";
+import { findPlaces } from "../search/switcherItems";
 
 const SHOWN_MAX = 50;
 
@@ -22,12 +20,7 @@ export function ForwardDialog(props: { id: string; to: string }): JSX.Element {
   const [typed, setTyped] = createSignal(untrack(() => props.to));
   const name = () => typed().trim().replace(/^#/, "").toLowerCase();
   const whenSettled = useSettledMatches(typed);
-  const places = () => {
-    const rooms = [...sortedRooms(state), ...state.otherRooms].map((room) => room.name);
-    const all = [...new Set([...rooms, ...knownPeople(state).map((person) => `@${person.name}`)])];
-    const others = all.filter((place) => place !== state.current);
-    return name() === "" ? others : bestMatches(name(), others, (place) => placeName(state, place));
-  };
+  const places = createMemo(() => findPlaces(state, typed()).map(({ room }) => room));
   const forward = (place: string | undefined) => {
     if (place === undefined) return;
     const message = findShownMessage(state, props.id);
@@ -41,7 +34,7 @@ export function ForwardDialog(props: { id: string; to: string }): JSX.Element {
     if (isPlaced && room && files.length > 0) uploadsOf(chat).add(room, files);
   };
   const exact = () => places().find((place) => place.toLowerCase() === name());
-  const forwardToBest = () => forward(exact() ?? places()[0]);
+  const forwardToBest = () => forward(places()[0]);
   // `/forward ROOM` has named the place already.
   onMount(() => queueMicrotask(() => untrack(() => forward(exact()))));
   return (

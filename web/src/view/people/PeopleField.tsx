@@ -79,6 +79,9 @@ export function PeopleField(props: PeopleFieldProps): JSX.Element {
     choice.setChosen(choice.chosen().filter((other) => other !== person));
     input.focus();
   };
+  /** The list lacks those who are chosen or in the room already. Their names must not pick somebody with a similar one. */
+  const needsExactName = () =>
+    isSearching() || knownPeople(state).some((person) => hasName(person, choice.typed()));
   const onKeyDown = (event: KeyboardEvent) => {
     const found = choice.matches();
     const last = choice.chosen().at(-1);
@@ -89,7 +92,7 @@ export function PeopleField(props: PeopleFieldProps): JSX.Element {
     // With nothing typed, Enter submits the form once somebody is chosen.
     else if (event.key === "Enter" && input.value === "" && last && picked() === 0) return;
     else if (["Enter", ",", " "].includes(event.key) && (input.value !== "" || event.key === "Enter"))
-      add(picked() === 0 && input.value !== "" && isSearching() ? choice.exactMatch() : found[picked()]);
+      add(picked() === 0 && input.value !== "" && needsExactName() ? choice.exactMatch() : found[picked()]);
     else return;
     event.preventDefault();
   };

@@ -18,11 +18,18 @@ const SHOWN_MAX = 50;
 export function Switcher(): JSX.Element {
   const { state, run } = useChat();
   const [query, setQuery] = createSignal(takeTypedAhead());
-  const [picked, setPicked] = createSignal(0);
   const found = createMemo(() => findSwitcherItems(state, query()).slice(0, SHOWN_MAX));
+  // New messages reorder the list, so the choice is a room and not a position.
+  const [pickedRoom, setPickedRoom] = createSignal<string>();
+  const picked = createMemo(() =>
+    Math.max(
+      0,
+      found().findIndex(({ room }) => room === pickedRoom()),
+    ),
+  );
   const whenSettled = useSettledMatches(query);
   let list!: HTMLUListElement;
-  createEffect(on(query, () => setPicked(0), { defer: true }));
+  createEffect(on(query, () => setPickedRoom(), { defer: true }));
   createEffect(() => {
     picked();
     found();
@@ -36,7 +43,7 @@ export function Switcher(): JSX.Element {
   const goToBest = () => go(found()[0]);
   const step = (by: number) => {
     const count = found().length;
-    if (count > 0) setPicked((at) => (at + by + count) % count);
+    if (count > 0) setPickedRoom(found()[(picked() + by + count) % count]?.room);
   };
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.key === "Enter" && picked() === 0) whenSettled(goToBest);
@@ -85,7 +92,7 @@ export function Switcher(): JSX.Element {
               role="option"
               aria-selected={picked() === index()}
               class={`flex min-h-10 cursor-pointer items-center gap-3 rounded-lg px-2.5 py-1.5 pointer-coarse:min-h-11 ${picked() === index() ? "bg-accent-soft" : ""}`}
-              onPointerMove={() => setPicked(index())}
+              onPointerMove={() => setPickedRoom(item.room)}
               onClick={() => go(item)}
             >
               <ItemIcon item={item} />

@@ -13,7 +13,7 @@ import {
 } from "../../machine/model/state";
 import { isSearching } from "../../machine/model/onDemand";
 import { nearestPlace } from "../../machine/rooms/typedNames";
-import { foldText, fuzzyScore } from "../../text/fuzzy";
+import { bestMatches, foldText, fuzzyScore } from "../../text/fuzzy";
 import { externalLabel } from "../../machine/people/knownPeople";
 
 export interface SwitcherItem {
@@ -31,28 +31,22 @@ export interface SwitcherItem {
 const ROOM_NAME = /^[\p{L}\p{N}_.-]+$/u;
 
 /**
- * Returns the matching items, best first. Without a query, rooms with unread messages come first, then the most
- * recently active ones.
+ * Returns the rooms, conversations and people that match, best first. A sign before the name allows only its kind.
+ * Without a query, rooms with unread messages come first, then the most recently active ones.
  */
+export function findPlaces(state: State, query: string): SwitcherItem[] {
+  return rankItems(state, eligibleItems(state, query), query);
+}
+
+/** Returns the places that match, or else the one that a typo may mean, and then the rooms that the user can create. */
 export function findSwitcherItems(state: State, query: string): SwitcherItem[] {
-  const sign = query.trim()[0];
-  const wanted = query.trim().replace(/^[#@&]/, "");
-  const kind = sign === "@" ? "person" : sign === "#" || sign === "&" ? "room" : null;
-  const all = allSwitcherItems(state).filter(
-    (item) =>
-      (wanted !== "" || item.room !== state.current) &&
-      (kind === null || (item.kind === "room") === (kind === "room")) &&
-      (sign !== "&" || isPrivate(item.room)),
-  );
-  const found = all
-    .map((item, order) => ({ item, order, score: scoreOf(state, item, wanted) }))
-    .filter(({ score }) => score > 0)
-    .sort((a, b) => b.score + unreadBonus(b.item) - a.score - unreadBonus(a.item) || a.order - b.order)
-    .map(({ item }) => item);
+  const { sign, wanted } = parseQuery(query);
+  const all = eligibleItems(state, query);
+  const found = rankItems(state, all, query);
   const meant = found.length === 0 ? nearestPlace(state, query.trim()) : undefined;
   found.push(...all.filter(({ room }) => room === meant));
   const name = wanted.toLowerCase();
-  if (kind === "person" || isExternal(state) || !ROOM_NAME.test(name) || [...name].length > state.limits.room)
+  if (sign === "@" || isExternal(state) || !ROOM_NAME.test(name) || [...name].length > state.limits.room)
     return found;
   const isNew = (room: string) => !all.some((item) => item.room === room);
   const addNew = (room: string, description: string) =>
@@ -65,6 +59,31 @@ export function findSwitcherItems(state: State, query: string): SwitcherItem[] {
   if ((isFree && sign !== "#") || sign === "&")
     if (isNew(`&${name}`)) addNew(`&${name}`, "a new private room");
   return found;
+}
+
+function parseQuery(query: string): { sign: string; wanted: string } {
+  const sign = /^[#@&]/.exec(query.trim())?.[0] ?? "";
+  return { sign, wanted: query.trim().slice(sign.length) };
+}
+
+function eligibleItems(state: State, query: string): SwitcherItem[] {
+  const { sign, wanted } = parseQuery(query);
+  return allSwitcherItems(state).filter(
+    (item) =>
+      (wanted !== "" || item.room !== state.current) &&
+      (sign === "" || (item.kind === "room") === (sign !== "@")) &&
+      (sign !== "&" || isPrivate(item.room)),
+  );
+}
+
+function rankItems(state: State, items: SwitcherItem[], query: string): SwitcherItem[] {
+  const { sign, wanted } = parseQuery(query);
+  // `#ops` is not the exact name of `&ops`.
+  const nameOf = ({ name }: SwitcherItem) => (sign === "#" ? name : name.replace(/^&/, ""));
+  return bestMatches(wanted, items, nameOf, (item) => {
+    const score = scoreOf(state, item, wanted);
+    return score > 0 ? score + unreadBonus(item) : 0;
+  });
 }
 
 /** A person is also found by a word of their full name, but ranks below names that match. */
