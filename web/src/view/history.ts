@@ -1,4 +1,4 @@
-/** Keeps the browser's history, so that Back leads to the previous place, or on a phone closes what covers the room. */
+/** Keeps the browser's history, so that Back leads to the previous place, or closes what covers the room. */
 import { createEffect, onCleanup } from "solid-js";
 import { newNonce } from "../browser/nonce";
 import type { Chat } from "../browser/runtime";
@@ -63,10 +63,15 @@ export function keepHistory({ state, run }: Chat): void {
   // Removing the extra entry takes time, and could cancel a change of room. So it stays after the user has closed the
   // cover. The next cover or the next room reuses it, and Back skips it.
   let isOnCover = presentEntry().isCover === true;
-  const isCovered = () =>
-    state.me !== null && (state.drawer !== "none" || state.panel !== "none" || state.overlay.kind !== "none");
+  /** A dialog covers the room on every screen. Panels, drawers and the search do so only on a phone. */
+  const isCovered = () => {
+    const { me, drawer, panel, overlay } = state;
+    const hasDialog = overlay.kind !== "none" && overlay.kind !== "search";
+    const hasPanel = drawer !== "none" || panel !== "none" || overlay.kind === "search";
+    return me !== null && (hasDialog || (hasPanel && matchMedia("(max-width: 40rem)").matches));
+  };
   const addCover = () => {
-    if (isOnCover || !isCovered() || !matchMedia("(max-width: 40rem)").matches) return;
+    if (isOnCover || !isCovered()) return;
     history.pushState({ id, isCover: true }, "");
     isOnCover = true;
   };
@@ -88,10 +93,10 @@ export function keepHistory({ state, run }: Chat): void {
       if (isLink || location.hash === knownHash) written.room = state.current;
     }
     if (!hasLeftCover) return;
-    if (state.overlay.kind !== "none") run(setOverlay, overlayBelow(state));
+    if (!isCovered()) history.back();
+    else if (state.overlay.kind !== "none") run(setOverlay, overlayBelow(state));
     else if (state.drawer !== "none") run(toggleDrawer, "none");
-    else if (state.panel !== "none") run(setPanel, "none");
-    else history.back();
+    else run(setPanel, "none");
     addCover();
   });
   createEffect(() => {
