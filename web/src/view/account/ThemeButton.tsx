@@ -12,6 +12,7 @@ export function ThemeButton(): JSX.Element {
     <button
       class="icon-button"
       aria-label="Theme"
+      data-repeats
       title={`Theme: ${THEMES[state.theme]}`}
       onClick={() => run(cycleTheme, systemDark())}
     >

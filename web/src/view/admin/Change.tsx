@@ -83,11 +83,10 @@ export function Change(props: {
             <Lines lines={report()?.lines ?? []} />
             <Problem class="not-empty:mt-3" text={problem()} />
             <div class={BUTTONS}>
-              {/* The second click of a double click could land here. */}
               <button
                 class={`remote ${question().severe ? WARNING_BUTTON : MAIN_BUTTON}`}
                 aria-disabled={isBusy()}
-                onClick={(event) => event.detail < 2 && void send(question().change, true)}
+                onClick={() => void send(question().change, true)}
               >
                 {sanitizeLine(question().button)}
               </button>
@@ -122,7 +121,7 @@ function Result(props: { report: ChangeReport; close: () => void }): JSX.Element
           </For>
           <div class={BUTTONS}>
             <FormButtons forms={left()} open={setNext} />
-            <button class={MAIN_BUTTON} onClick={(event) => event.detail < 2 && props.close()}>
+            <button class={MAIN_BUTTON} onClick={() => props.close()}>
               Done
             </button>
           </div>

@@ -21,6 +21,7 @@ import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { Warning } from "../parts/icons";
 import { joinNames } from "../parts/noticeText";
+import { createPressGuard } from "../parts/presses";
 
 export function UrgentLine(props: { urgent: UrgentMessage }): JSX.Element {
   const { state, run } = useChat();
@@ -32,6 +33,10 @@ export function UrgentLine(props: { urgent: UrgentMessage }): JSX.Element {
   const mayResolve = () =>
     props.urgent.may_resolve ??
     (isWaiting(props.urgent) && (authorOf(props.urgent) === state.me?.uid || isAdministrator(state.rank)));
+  const mayAcknowledge = () => props.urgent.may_acknowledge && !isAcknowledging(state, props.urgent);
+  // Resolve moves into the place of Acknowledge.
+  const guard = createPressGuard(() => (mayAcknowledge() ? "acknowledge" : undefined));
+  const resolve = () => run(requestWithToast, { type: "urgent", id: props.urgent.id, on: false });
   const text = () =>
     ({
       open: isAcknowledging(state, props.urgent)
@@ -45,16 +50,13 @@ export function UrgentLine(props: { urgent: UrgentMessage }): JSX.Element {
     <p class={`remote text-xs ${isWaiting(props.urgent) ? "text-bad" : "text-muted"}`}>
       <Warning class="inline size-3.5 align-[-0.15em]" /> <strong class="font-semibold">Urgent:</strong>{" "}
       {text()}{" "}
-      <Show when={props.urgent.may_acknowledge && !isAcknowledging(state, props.urgent)}>
+      <Show when={mayAcknowledge()}>
         <button class="text-button" onClick={() => run(acknowledgeUrgent, props.urgent, newNonce())}>
           Acknowledge
         </button>{" "}
       </Show>
       <Show when={mayResolve()}>
-        <button
-          class="text-button"
-          onClick={() => run(requestWithToast, { type: "urgent", id: props.urgent.id, on: false })}
-        >
+        <button class="text-button" aria-disabled={guard.isSettling()} onClick={() => guard.press(resolve)}>
           Resolve
         </button>
       </Show>
@@ -89,6 +91,7 @@ export function OfflineUrgentLine(props: { room: Room; message: Message }): JSX.
 export function UrgentBar(): JSX.Element {
   const { state, run } = useChat();
   const waiting = createMemo(() => waitingUrgent(state));
+  const guard = createPressGuard(() => waiting()[0]?.id);
   const acknowledge = (messages: UrgentMessage[]) => {
     run(acknowledgeAll, messages, newNonce());
     if (waiting().length === 0) run((context) => context.addEffect({ type: "focus_composer" }));
@@ -118,16 +121,18 @@ export function UrgentBar(): JSX.Element {
           </button>
           <div class="flex flex-none gap-2 max-sm:flex-col very-low:flex-row">
             <button
-              class="rounded-lg bg-bad px-3 py-1.5 font-semibold text-paper hover:opacity-90 pointer-coarse:min-h-11"
-              onClick={() => acknowledge([message()])}
+              class="rounded-lg bg-bad px-3 py-1.5 font-semibold text-paper hover:opacity-90 aria-disabled:opacity-60 pointer-coarse:min-h-11"
+              aria-disabled={guard.isSettling()}
+              onClick={() => guard.press(() => acknowledge([message()]))}
             >
               Acknowledge
             </button>
             <Show when={waiting().length > 1}>
               <button
-                class="rounded-lg border border-bad px-3 py-1.5 font-semibold text-bad hover:opacity-90 pointer-coarse:min-h-11"
+                class="rounded-lg border border-bad px-3 py-1.5 font-semibold text-bad hover:opacity-90 aria-disabled:opacity-60 pointer-coarse:min-h-11"
                 title="Acknowledge all"
-                onClick={() => acknowledge(waiting())}
+                aria-disabled={guard.isSettling()}
+                onClick={() => guard.press(() => acknowledge(waiting()))}
               >
                 All {waiting().length}
               </button>

@@ -116,6 +116,7 @@ function StepButton(props: {
       class="icon-button aria-disabled:opacity-40"
       aria-label={props.label}
       aria-disabled={props.isAtEnd}
+      data-repeats
       title={props.label}
       onClick={() => props.step()}
     >

@@ -1,0 +1,49 @@
+/**
+ * A press acts only on a target that the user has seen. The first press often puts something else under the pointer:
+ * the next page, the next row of a list, or the button that confirms a question.
+ */
+import { createComputed, createMemo, createSignal, on, onCleanup } from "solid-js";
+
+/** People need about this long to notice that a control has another target. */
+export const SETTLE_MS = 1000;
+
+const CONTROLS = "button, a, [role=option], dialog";
+
+/** These buttons are meant to be clicked several times in a row. */
+const REPEATING = "[aria-pressed], [aria-expanded], [data-repeats]";
+
+/** Drops the second click of a double click everywhere, if it hits another control or would repeat a button's action. */
+export function ignoreSecondClicks(): void {
+  let previous: Element | null = null;
+  const onClick = (event: MouseEvent) => {
+    const control = (event.target as Element).closest(CONTROLS);
+    if (event.detail < 2) previous = control;
+    else if (control !== previous || control?.matches(`button:not(${REPEATING})`)) {
+      event.preventDefault();
+      event.stopPropagation();
+    }
+  };
+  addEventListener("click", onClick, { capture: true });
+}
+
+/**
+ * Guards a control that stays in place while its target changes, against keys and slow taps too. `press` does nothing
+ * if the control had another target less than `SETTLE_MS` ago. The control shows `isSettling` as `aria-disabled`.
+ */
+export function createPressGuard(target: () => string | undefined) {
+  const [isSettling, setSettling] = createSignal(false);
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  createComputed(
+    on(createMemo(target), (_, previous) => {
+      if (previous === undefined) return;
+      setSettling(true);
+      clearTimeout(timer);
+      timer = setTimeout(() => setSettling(false), SETTLE_MS);
+    }),
+  );
+  onCleanup(() => clearTimeout(timer));
+  const press = (action: () => void) => {
+    if (!isSettling()) action();
+  };
+  return { isSettling, press };
+}
