@@ -1,4 +1,4 @@
-/** The reactions that stand for a state of a message. */
+/** The reactions that stand for a state of a message. `view/messages/reactionEffect.ts` tells the user what each does. */
 
 export const PIN = "📌";
 

@@ -4,11 +4,12 @@
 import { createMemo, createSignal, For, Show, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
 import { recentEmoji, rememberEmoji } from "../../browser/recentEmoji";
-import { toggleReaction } from "../../machine/messages/composer";
+import { findShownMessage, toggleReaction } from "../../machine/messages/composer";
 import { setOverlay } from "../../machine/panels/ui";
 import { findEmoji, emojiGroups, type Emoji } from "../../text/emoji";
 import { insertIntoComposer } from "./insertText";
 import { useChat } from "../context";
+import { reactionEffect } from "../messages/reactionEffect";
 import { Magnifier } from "../parts/icons";
 import { Modal } from "../parts/Modal";
 
@@ -37,6 +38,10 @@ export function EmojiPicker(): JSX.Element {
     run(setOverlay, { kind: "none" });
     if (message !== null) run(toggleReaction, message, emoji, newNonce());
     else insertIntoComposer(emoji, inThread);
+  };
+  const effectOf = (emoji: string) => {
+    const target = message === null ? undefined : findShownMessage(state, message);
+    return target && reactionEffect(state, target, emoji);
   };
   const pickFirst = () => {
     const first = found()?.[0];
@@ -71,7 +76,15 @@ export function EmojiPicker(): JSX.Element {
       </div>
       <div ref={grid} class="h-72 overflow-y-auto px-2 pb-2" onKeyDown={(event) => moveInGrid(event, grid)}>
         <For each={groups()} fallback={<NoneFound />}>
-          {(group) => <EmojiSection name={group.name} emoji={group.emoji} onPoint={setShown} onPick={pick} />}
+          {(group) => (
+            <EmojiSection
+              name={group.name}
+              emoji={group.emoji}
+              effectOf={effectOf}
+              onPoint={setShown}
+              onPick={pick}
+            />
+          )}
         </For>
       </div>
       <p
@@ -96,6 +109,8 @@ export function EmojiPicker(): JSX.Element {
 function EmojiSection(props: {
   name: string;
   emoji: Emoji[];
+  /** An emoji with an effect gets a whole row, which names the effect. */
+  effectOf: (emoji: string) => string | undefined;
   /** Called when an emoji gets the focus or the pointer. */
   onPoint: (entry: Emoji) => void;
   onPick: (emoji: string) => void;
@@ -109,14 +124,17 @@ function EmojiSection(props: {
         <For each={props.emoji}>
           {(entry, index) => (
             <button
-              class="emoji flex h-10 items-center justify-center rounded-lg text-2xl hover:bg-hover focus-visible:bg-hover"
-              aria-label={entry.description}
+              class={`emoji flex h-10 items-center rounded-lg text-2xl hover:bg-hover focus-visible:bg-hover ${props.effectOf(entry.emoji) ? "col-span-full gap-2 px-1.5" : "justify-center"}`}
+              aria-label={props.effectOf(entry.emoji) ?? entry.description}
               tabindex={index() === 0 ? 0 : -1}
               onFocusIn={() => props.onPoint(entry)}
               onPointerOver={() => props.onPoint(entry)}
               onClick={() => props.onPick(entry.emoji)}
             >
               {entry.emoji}
+              {props.effectOf(entry.emoji) && (
+                <span class="font-sans text-sm">{props.effectOf(entry.emoji)}</span>
+              )}
             </button>
           )}
         </For>

@@ -11,6 +11,7 @@ import { Pin, Smile } from "../parts/icons";
 import { joinNames } from "../parts/noticeText";
 import { pinnedBy } from "../../machine/threads/pins";
 import { isArchived } from "../../machine/model/roomStates";
+import { reactionEffect } from "./reactionEffect";
 
 /** Maximum number of names to list in a reaction's tooltip. */
 const REACTORS_NAMED_MAX = 12;
@@ -21,6 +22,7 @@ export function Reactions(props: { message: Message; isUrgent: boolean }): JSX.E
     Object.entries(props.message.reactions).filter(
       ([emoji, names]) => names.length > 0 && emoji !== PIN && !(props.isUrgent && emoji === URGENT_SIGN),
     );
+  const effectOf = (emoji: string) => reactionEffect(state, props.message, emoji);
   const mine = (names: string[]) => names.includes(state.me?.name ?? "");
   return (
     <>
@@ -38,12 +40,13 @@ export function Reactions(props: { message: Message; isUrgent: boolean }): JSX.E
                 class={`flex min-h-6.5 items-center gap-1 rounded-full border px-2 py-px text-xs pointer-coarse:min-h-9 ${mine(names) ? "border-accent bg-accent-soft text-accent" : "border-line bg-shade hover:bg-hover"}`}
                 disabled={isArchived(state, state.current)}
                 aria-pressed={mine(names)}
-                aria-label={`${sanitizeLine(emoji)} ${names.length}: ${reactorNames(names, state)}`}
+                aria-label={`${sanitizeLine(emoji)} ${names.length}: ${reactorNames(names, state)}${effectOf(emoji) ? `. ${effectOf(emoji)}` : ""}`}
                 title={reactorNames(names, state)}
                 onClick={() => run(toggleReaction, props.message.id, emoji, newNonce())}
               >
                 <span class="remote emoji max-w-24 truncate">{sanitizeLine(emoji)}</span>
                 <span>{names.length}</span>
+                {effectOf(emoji) && <span>· {effectOf(emoji)}</span>}
               </button>
             )}
           </For>
