@@ -88,7 +88,7 @@ function ReplyOrEditBar(props: { room: Room }): JSX.Element {
             <strong class="font-semibold">
               {sanitizeLine(state.directory.markedName(message()?.from ?? "a message", message()?.uid))}
             </strong>{" "}
-            {toPreview(sanitizeText(message()?.text ?? ""))}
+            <span>{toPreview(sanitizeText(message()?.text ?? ""))}</span>
           </Show>
         </span>
         <button
@@ -119,7 +119,7 @@ function CommandTargetBar(props: { room: Room }): JSX.Element {
             {sanitizeLine(state.directory.markedName(message().from, message().uid))}
           </strong>
           {": "}
-          {message().deleted ? "a deleted message" : toPreview(sanitizeText(message().text))}
+          <span>{message().deleted ? "a deleted message" : toPreview(sanitizeText(message().text))}</span>
         </p>
       )}
     </Show>

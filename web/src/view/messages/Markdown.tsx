@@ -9,11 +9,12 @@ import { findMentionsOf, isAddress, mentionedName } from "../../text/findMention
 import type { Inline } from "../../text/inlineMarkdown";
 import type { Block, ListItem } from "../../text/markdown";
 import type { Table } from "../../text/markdownTable";
-import { countLines } from "../../text/plainText";
+import { countLines, toPlainText } from "../../text/plainText";
 import { sanitizeLine } from "../../text/sanitize";
 import { FoldedBlock } from "./FoldedBlock";
 import { CodeBlock } from "./CodeBlock";
 import { useChat } from "../context";
+import { isRightToLeft } from "../parts/direction";
 import { ownGroups } from "../../machine/attention/mentions";
 import { mentionsSomebody } from "../../machine/people/mentionedNames";
 import { findRotation, onCallText } from "../../machine/people/onCall";
@@ -162,8 +163,17 @@ function ListView(props: { items: ListItem[] }): JSX.Element {
   );
 }
 
+/** Bold text or a link's label keeps its own direction within a line, as the summary of an alert needs. */
 function InlineViews(props: { nodes: Inline[] }): JSX.Element {
-  return props.nodes.map((piece) => <InlineView piece={piece} />);
+  return props.nodes.map((piece) =>
+    "children" in piece && isRightToLeft(toPlainText([{ kind: "paragraph", children: piece.children }])) ? (
+      <span class="right-to-left">
+        <InlineView piece={piece} />
+      </span>
+    ) : (
+      <InlineView piece={piece} />
+    ),
+  );
 }
 
 function InlineView(props: { piece: Inline }): JSX.Element {

@@ -243,7 +243,7 @@ function ReplyQuote(props: { room: Room; id: string }): JSX.Element {
               <span class="font-semibold">
                 {sanitizeLine(state.directory.markedName(message().from, message().uid))}
               </span>{" "}
-              {message().deleted ? "deleted message" : toPreview(sanitizeText(message().text))}
+              <span>{message().deleted ? "deleted message" : toPreview(sanitizeText(message().text))}</span>
             </>
           )}
         </Show>

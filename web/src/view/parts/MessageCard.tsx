@@ -58,11 +58,7 @@ export function MessageCard(props: {
               {formatMoment(props.message.ts)}
             </time>
           </span>
-          {!props.isWhole && (
-            <span class="remote line-clamp-4 text-sm" dir="auto">
-              {toOneLine(text())}
-            </span>
-          )}
+          {!props.isWhole && <span class="remote line-clamp-4 text-sm">{toOneLine(text())}</span>}
         </span>
       </button>
       {props.isWhole && (

@@ -2,6 +2,7 @@
 import type { PresenceChange } from "../../machine/model/state";
 import { NOTICE_NAMES_MAX } from "../../protocol/limits";
 import { sanitizeLine } from "../../text/sanitize";
+import { isolate } from "./direction";
 
 type Kind = PresenceChange["kind"];
 
@@ -34,7 +35,7 @@ export function describeChanges(changes: PresenceChange[]): string {
 
 /** Joins names as in "ann, bob and carol". Names beyond `namesMax` are summarized as in "and 3 more". */
 export function joinNames(names: string[], namesMax = NOTICE_NAMES_MAX): string {
-  const shown = names.slice(0, namesMax).map(sanitizeLine);
+  const shown = names.slice(0, namesMax).map(sanitizeLine).map(isolate);
   const rest = names.length - shown.length;
   if (rest > 0) shown.push(`${rest} more`);
   const last = shown.pop() ?? "";

@@ -19,6 +19,7 @@ import {
 import { sanitizeLine } from "../../text/sanitize";
 import { Avatar } from "../parts/Avatar";
 import { useChat } from "../context";
+import { joinDetails } from "../parts/direction";
 import { Close, People, Plus } from "../parts/icons";
 import { PresenceDot } from "../parts/PresenceDot";
 import { PersonMenu } from "./PersonMenu";
@@ -130,10 +131,7 @@ function Person(props: { person: RoomPerson | undefined; uid: string }): JSX.Ele
   });
   const profile = () => state.directory.byUid(props.uid);
   const shown = () => state.directory.shownName(person().name, props.uid);
-  const about = () =>
-    sanitizeLine(
-      [isPaused() && "do not disturb", shown().handle, profile()?.status].filter(Boolean).join(" · "),
-    );
+  const about = () => joinDetails([isPaused() && "do not disturb", shown().handle, profile()?.status]);
   const isOnline = () => person().presence === "online";
   const isPaused = createMemo(() => presenceText(state, profile()) === "do not disturb");
   const presence = () => (isPaused() ? "do not disturb" : person().presence);

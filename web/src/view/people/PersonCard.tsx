@@ -50,8 +50,8 @@ export function PersonCard(props: { name: string; uid: string }): JSX.Element {
           </Show>
           <Show when={person()?.status}>
             {(status) => (
-              <p dir="auto">
-                {sanitizeLine(status())}
+              <p>
+                <bdi>{sanitizeLine(status())}</bdi>
                 <Show when={person()?.status_until}>
                   {(end) => <span class="text-muted"> until {momentText(end() / 1000, Date.now())}</span>}
                 </Show>

@@ -14,6 +14,7 @@ import { setOverlay, setPanel, toggleDrawer } from "../../machine/panels/ui";
 import { sanitizeLine } from "../../text/sanitize";
 import { ConnectionStatus } from "../status/ConnectionStatus";
 import { useChat } from "../context";
+import { joinDetails } from "../parts/direction";
 import { Magnifier, Menu, People, Pin } from "../parts/icons";
 import { ConversationSign, RoomName, shownTitle } from "./RoomTitle";
 import { RetentionLabel } from "./RetentionLabel";
@@ -31,10 +32,12 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
     props.room.name === `@${state.me?.name}`
       ? "Notes to yourself: only you see them"
       : isArchived(state, props.room.name)
-        ? ["archived", props.room.topic].filter(Boolean).join(" · ")
-        : [externalLabel(state, props.room), partner()?.status, partner() && presenceText(state, partner())]
-            .filter(Boolean)
-            .join(" · ");
+        ? joinDetails(["archived", props.room.topic])
+        : joinDetails([
+            externalLabel(state, props.room),
+            partner()?.status,
+            partner() && presenceText(state, partner()),
+          ]);
   const isPeopleClosed = () => state.lists.sidebar.includes("people");
   const showsPeople = () => !isPeopleClosed() && state.panel === "none";
   const togglePeople = () => {
@@ -76,9 +79,7 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
         </h1>
         <Show
           when={!isConversation(props.room) && !isArchived(state, props.room.name)}
-          fallback={
-            <span class="remote truncate text-sm text-muted max-sm:text-xs">{sanitizeLine(about())}</span>
-          }
+          fallback={<span class="remote truncate text-sm text-muted max-sm:text-xs">{about()}</span>}
         >
           <Topic room={props.room} />
         </Show>

@@ -32,7 +32,7 @@ export function RoomName(props: { title: string }): JSX.Element {
   return (
     <>
       {props.title.startsWith("&") && <span class="text-[0px]">&amp;</span>}
-      {sanitizeLine(props.title.replace(/^&/, ""))}
+      <bdi>{sanitizeLine(props.title.replace(/^&/, ""))}</bdi>
     </>
   );
 }

@@ -232,7 +232,7 @@ function SearchResult(props: { message: WireMessage; query: string }): JSX.Eleme
               {formatMoment(message.ts)}
             </time>
           </span>
-          <span class="remote line-clamp-4 text-sm" dir="auto">
+          <span class="remote line-clamp-4 text-sm">
             <For each={highlightMatches(toOneLine(sanitizeText(message.text ?? "")), props.query)}>
               {(segment) => (segment.isMatch ? <mark>{segment.text}</mark> : segment.text)}
             </For>
