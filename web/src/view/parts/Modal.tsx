@@ -25,6 +25,7 @@ export function Modal(props: ModalProps): JSX.Element {
   let dialog!: HTMLDialogElement;
   let slot!: HTMLDivElement;
   let isRemoved = false;
+  let isOnBackdrop = false;
   const close = () => {
     // The browser fires the `close` event asynchronously. By then, another overlay may have replaced this dialog, and
     // that overlay must stay open.
@@ -56,10 +57,11 @@ export function Modal(props: ModalProps): JSX.Element {
         event.preventDefault();
         close();
       }}
-      onClick={(event) => {
-        // Clicks on the backdrop have the dialog itself as their target.
-        if (event.target === dialog) close();
-      }}
+      // Events on the backdrop have the dialog itself as their target. So has the click that ends a drag between the
+      // content and the backdrop, as when the user selects text.
+      onPointerDown={(event) => (isOnBackdrop = event.target === dialog)}
+      onPointerUp={(event) => (isOnBackdrop &&= event.target === dialog)}
+      onClick={(event) => isOnBackdrop && event.target === dialog && close()}
     >
       {props.children}
       <div ref={slot} class="contents" />
