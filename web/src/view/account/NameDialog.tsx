@@ -1,7 +1,9 @@
 /** Lets users change their own name. */
-import { createEffect, createSignal, type JSX } from "solid-js";
+import { createEffect, type JSX } from "solid-js";
 import { AccountDialog, MAIN_BUTTON, Problem, useClose, useRequests } from "../parts/accountParts";
 import { useChat } from "../context";
+import { createForm } from "../parts/form";
+import { RestoredNote } from "../parts/RestoredNote";
 import { NameProposal } from "./NameProposal";
 
 export function NameDialog(): JSX.Element {
@@ -9,15 +11,18 @@ export function NameDialog(): JSX.Element {
   const { request, problem, isBusy } = useRequests();
   const close = useClose();
 
-  const formerName = state.me?.name;
-  const [typed, setTyped] = createSignal(formerName ?? "");
+  const form = createForm(state, "name", () => ({ name: state.me?.name ?? "" }));
+  const typed = () => form.values().name;
+  const setTyped = (name: string) => form.set("name", name);
   let input!: HTMLInputElement;
   createEffect(() => problem() !== null && input.focus());
 
   const submit = async (event: SubmitEvent) => {
     event.preventDefault();
     const name = typed().trim();
-    if (name === formerName || (await request("ok", { type: "nick", name }))) close();
+    if (name !== state.me?.name && !(await request("ok", { type: "nick", name }))) return;
+    form.discard();
+    close();
   };
   return (
     <AccountDialog title="Change your name">
@@ -46,7 +51,7 @@ export function NameDialog(): JSX.Element {
           aria-describedby="new-name-effect new-name-problem"
         />
         <NameProposal typed={typed()} accept={setTyped} />
-
+        <RestoredNote form={form} />
         <Problem id="new-name-problem" class="mt-3" text={problem()} />
         <button type="submit" class={`mt-3 ${MAIN_BUTTON}`} disabled={isBusy()}>
           Change name

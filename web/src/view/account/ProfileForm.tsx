@@ -1,5 +1,5 @@
 /** The user's picture, full name, status and keywords. */
-import { createSignal, type JSX, Show } from "solid-js";
+import { createSignal, For, type JSX, Show } from "solid-js";
 import { changeNotifySetting, nodeKeepsSettings } from "../../machine/attention/notifySettings";
 import { keywordsProblem } from "../../machine/panels/settings";
 import { setOverlay } from "../../machine/panels/ui";
@@ -10,43 +10,57 @@ import { momentText } from "../../text/time";
 import { useChat } from "../context";
 import { MAIN_BUTTON, Problem, useRequests } from "../parts/accountParts";
 import { Avatar } from "../parts/Avatar";
+import { createForm } from "../parts/form";
+import { RestoredNote } from "../parts/RestoredNote";
 import { HEADING, LINK } from "./GeneralSettings";
+
+const STATUS_ENDS = [
+  { value: "", label: "never" },
+  { value: "30m", label: "in 30 minutes" },
+  { value: "1h", label: "in 1 hour" },
+  { value: "4h", label: "in 4 hours" },
+  { value: "tomorrow 0:00", label: "at midnight" },
+  { value: "1w", label: "in a week" },
+];
 
 export function ProfileForm(): JSX.Element {
   const { state, run } = useChat();
   const { request, problem, isBusy } = useRequests();
-  const own = state.directory.byUid(state.me?.uid ?? "");
+  const own = () => state.directory.byUid(state.me?.uid ?? "");
+  const form = createForm(state, "profile", () => ({
+    fullName: own()?.full_name ?? "",
+    status: own()?.status ?? "",
+    statusEnd: own()?.status_until ? "keep" : "",
+    keywords: state.lists.keywords.join(", "),
+  }));
   const [wordsProblem, setWordsProblem] = createSignal<string | null>(null);
   const [isSaved, setSaved] = createSignal(false);
-  const save = async (event: SubmitEvent & { currentTarget: HTMLFormElement }) => {
+  /** The node takes a status only together with its end. */
+  const statusFields = () => {
+    const status = form.values().status.trim();
+    const when = status === "" ? "" : form.values().statusEnd;
+    if (when !== "keep") return { status, ...statusEnd(state, parseFutureTime(when, Date.now())) };
+    // The status can end while the form is open.
+    const until = own()?.status_until ?? 0;
+    const hasEnded = until <= (statusEnd(state, Date.now()).status_until ?? 0);
+    return hasEnded ? { status } : { status, status_until: until };
+  };
+  const save = async (event: SubmitEvent) => {
     event.preventDefault();
-    const form = new FormData(event.currentTarget);
-    const field = (name: string) => (form.get(name) as string).trim();
-    const words = [
-      ...new Set(
-        field("keywords")
-          .split(",")
-          .map((word) => word.trim()),
-      ),
-    ].filter((word) => word !== "");
+    const changes = form.changes();
+    const words = splitKeywords(form.values().keywords);
     if (setWordsProblem(keywordsProblem(words)) !== null) return;
-    if (words.join() !== state.lists.keywords.join()) run(changeNotifySetting, "keywords", words);
-    if (state.isMember) {
-      const when = field("status") === "" ? "" : field("status-end");
-      const kept = when === "keep" ? own?.status_until : undefined;
-      // The status can end while the form is open.
-      const hasEnded = (kept ?? Infinity) <= (statusEnd(state, Date.now()).status_until ?? 0);
-      const end =
-        kept && !hasEnded ? { status_until: kept } : statusEnd(state, parseFutureTime(when, Date.now()));
-      const answer = await request("directory", {
-        type: "profile",
-        full_name: field("full-name"),
-        status: hasEnded && field("status") === own?.status ? "" : field("status"),
-        ...end,
-      });
+    if (changes.keywords !== undefined) run(changeNotifySetting, "keywords", words);
+    const profile = {
+      ...(changes.fullName !== undefined && { full_name: changes.fullName.trim() }),
+      ...((changes.status ?? changes.statusEnd) !== undefined && statusFields()),
+    };
+    if (Object.keys(profile).length > 0) {
+      const answer = await request("directory", { type: "profile", ...profile });
       if (!answer) return;
       run(onDirectoryChanged, answer);
     }
+    form.markSaved(changes);
     setSaved(true);
   };
   return (
@@ -66,24 +80,37 @@ export function ProfileForm(): JSX.Element {
         <TextField
           id="full-name"
           label="Full name"
-          value={own?.full_name ?? ""}
+          value={form.values().fullName}
+          set={(text) => form.set("fullName", text)}
           example="Shown in place of your user name"
         />
-        <TextField id="status" label="Status" value={own?.status ?? ""} example="For example: on call" />
+        <TextField
+          id="status"
+          label="Status"
+          value={form.values().status}
+          set={(text) => form.set("status", text)}
+          example="For example: on call"
+        />
         <label class="mt-2 flex items-center gap-2 text-sm">
           Clear it
-          <select name="status-end" class="field px-2 py-1.5 pointer-coarse:min-h-11">
-            {own?.status_until && (
-              <option value="keep" selected>
-                {momentText(own.status_until / 1000, Date.now())}
-              </option>
-            )}
-            <option value="">never</option>
-            <option value="30m">in 30 minutes</option>
-            <option value="1h">in 1 hour</option>
-            <option value="4h">in 4 hours</option>
-            <option value="tomorrow 0:00">at midnight</option>
-            <option value="1w">in a week</option>
+          <select
+            class="field px-2 py-1.5 pointer-coarse:min-h-11"
+            onChange={(event) => form.set("statusEnd", event.currentTarget.value)}
+          >
+            <Show when={own()?.status_until}>
+              {(until) => (
+                <option value="keep" selected={form.values().statusEnd === "keep"}>
+                  {momentText(until() / 1000, Date.now())}
+                </option>
+              )}
+            </Show>
+            <For each={STATUS_ENDS}>
+              {({ value, label }) => (
+                <option value={value} selected={form.values().statusEnd === value}>
+                  {label}
+                </option>
+              )}
+            </For>
           </select>
         </label>
       </Show>
@@ -98,9 +125,11 @@ export function ProfileForm(): JSX.Element {
       <TextField
         id="keywords"
         label="Keywords that count as mentions"
-        value={state.lists.keywords.join(", ")}
+        value={form.values().keywords}
+        set={(text) => form.set("keywords", text)}
         example="For example: deploy, on call"
       />
+      <RestoredNote form={form} />
       <Problem class="mt-2" text={wordsProblem() ?? problem()} />
       <div class="mt-1 flex items-center gap-3">
         <button type="submit" class={`text-sm ${MAIN_BUTTON}`} aria-disabled={isBusy()}>
@@ -114,7 +143,18 @@ export function ProfileForm(): JSX.Element {
   );
 }
 
-function TextField(props: { id: string; label: string; value: string; example: string }): JSX.Element {
+function splitKeywords(text: string): string[] {
+  const words = text.split(",").map((word) => word.trim());
+  return [...new Set(words)].filter((word) => word !== "");
+}
+
+function TextField(props: {
+  id: string;
+  label: string;
+  value: string;
+  set: (text: string) => void;
+  example: string;
+}): JSX.Element {
   return (
     <>
       <label for={props.id} class="mt-2 mb-1 block text-sm font-medium">
@@ -122,12 +162,12 @@ function TextField(props: { id: string; label: string; value: string; example: s
       </label>
       <input
         id={props.id}
-        name={props.id}
         class="field w-full px-3 py-1.5 placeholder:text-muted"
         autocomplete="off"
         dir="auto"
         placeholder={props.example}
         value={props.value}
+        onInput={(event) => props.set(event.currentTarget.value)}
       />
     </>
   );

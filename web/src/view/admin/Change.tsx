@@ -4,8 +4,11 @@ import type { ChangeReport, Credential, Form, FormValues } from "../../protocol/
 import { sanitizeLine } from "../../text/sanitize";
 import { serverUrl } from "../../transport/address";
 import { isLocalLink, QrPicture } from "../account/codeDialogs";
+import { useChat } from "../context";
 import { MAIN_BUTTON, Problem, QUIET_BUTTON, useRequests, WARNING_BUTTON } from "../parts/accountParts";
 import { CopyField, CopyStatus, useCopy } from "../parts/copyParts";
+import { createForm } from "../parts/form";
+import { RestoredNote } from "../parts/RestoredNote";
 import { Field } from "./Field";
 import { clientZone, FormButtons, Step } from "./parts";
 
@@ -15,10 +18,19 @@ const BUTTONS = "mt-4 flex flex-wrap gap-2";
 export function Change(props: {
   form: Form;
   isConfirmed?: true | undefined;
+  /** Asks the node for the same form with today's values. */
+  reload?: () => Promise<Form | undefined>;
   close: (hasChanged: boolean) => void;
 }): JSX.Element {
-  const { request, problem, forgetRefusal, isBusy } = useRequests();
-  const [values, setValues] = createSignal(untrack(() => props.form.change));
+  const { state } = useChat();
+  const { request, problem, forgetRefusal, isBusy: isSending } = useRequests();
+  const [isReloading, setReloading] = createSignal(false);
+  const isBusy = () => isSending() || isReloading();
+  const model = createForm(
+    state,
+    untrack(() => formId(props.form)),
+    () => props.form.change,
+  );
   const [report, setReport] = createSignal<ChangeReport>();
   const hasFields = () => props.form.fields.length > 0;
   const send = async (change: FormValues, confirm: boolean) => {
@@ -29,15 +41,31 @@ export function Change(props: {
       confirm,
       zone: clientZone(),
     });
-    if (answer) setReport(answer);
+    if (!answer) return;
+    setReport(answer);
+    if (!answer.question) model.discard();
   };
-  onMount(() => hasFields() || void send(values(), props.isConfirmed ?? false));
+  // An action needs all its fields. Those that the user has left alone get their present values, so that the form does
+  // not undo what a colleague has changed since it was opened.
+  const submit = async () => {
+    if (isBusy()) return;
+    setReloading(true);
+    const present = (await props.reload?.()) ?? props.form;
+    setReloading(false);
+    await send({ ...present.change, ...model.changes() } as FormValues, false);
+  };
+  onMount(() => hasFields() || void send(props.form.change, props.isConfirmed ?? false));
   // A change that is under way cannot be cancelled, and its answer may have a token.
-  const cancel = () => {
+  const back = () => {
     if (isBusy()) return;
     if (!report() || !hasFields()) return props.close(false);
     forgetRefusal();
     setReport();
+  };
+  /** Unlike Escape, Cancel in the form discards the input. */
+  const cancel = () => {
+    if (!isBusy() && !report()) model.discard();
+    back();
   };
   const cancelButton = () => (
     <button type="button" class={QUIET_BUTTON} onClick={cancel}>
@@ -47,23 +75,24 @@ export function Change(props: {
   return (
     <Switch
       fallback={
-        <Step title={props.form.label} back={cancel}>
+        <Step title={props.form.label} back={back}>
           <form
             class="max-w-md"
             onSubmit={(event) => {
               event.preventDefault();
-              void send(values(), false);
+              void submit();
             }}
           >
             <For each={props.form.fields}>
               {(field) => (
                 <Field
                   field={field}
-                  value={values()[field.key]}
-                  set={(value) => setValues({ ...values(), [field.key]: value })}
+                  value={model.values()[field.key]}
+                  set={(value) => model.set(field.key, value)}
                 />
               )}
             </For>
+            <RestoredNote form={{ isRestored: model.isRestored, discard: cancel }} />
             <Problem text={problem()} />
             <div class={BUTTONS}>
               <Show when={hasFields()}>
@@ -79,7 +108,7 @@ export function Change(props: {
     >
       <Match when={report()?.question}>
         {(question) => (
-          <Step title={`${question().button}?`} back={cancel}>
+          <Step title={`${question().button}?`} back={back}>
             <Lines lines={report()?.lines ?? []} />
             <Problem class="not-empty:mt-3" text={problem()} />
             <div class={BUTTONS}>
@@ -100,6 +129,12 @@ export function Change(props: {
       </Match>
     </Switch>
   );
+}
+
+/** The values without a field name the action and what it is about. */
+function formId({ label, change, fields }: Form): string {
+  const fixed = Object.entries(change).filter(([key]) => !fields.some((field) => field.key === key));
+  return JSON.stringify([label, fixed]);
 }
 
 function Result(props: { report: ChangeReport; close: () => void }): JSX.Element {

@@ -15,15 +15,10 @@ export function Details(props: {
   const { request, problem } = useRequests();
   const [item, setItem] = createSignal<RowDetails | null>();
   const [form, setForm] = createSignal<Form>();
-  const load = async () =>
-    setItem(
-      await request("admin_details", {
-        type: "admin_item",
-        list: props.list,
-        id: props.id,
-        zone: clientZone(),
-      }),
-    );
+  const ask = () =>
+    request("admin_details", { type: "admin_item", list: props.list, id: props.id, zone: clientZone() });
+  const load = async () => setItem(await ask());
+  const reload = async ({ label }: Form) => (await ask())?.actions.find((action) => action.label === label);
   onMount(load);
   const back = () => props.close(false);
   return (
@@ -52,10 +47,7 @@ export function Details(props: {
                   </For>
                 </dl>
                 <div class="mt-5 flex flex-wrap gap-2">
-                  <FormButtons
-                    forms={shown().actions}
-                    open={(chosen) => setForm({ ...chosen, label: `${shown().title}: ${chosen.label}` })}
-                  />
+                  <FormButtons forms={shown().actions} open={setForm} />
                 </div>
               </>
             )}
@@ -64,7 +56,11 @@ export function Details(props: {
       }
     >
       {(chosen) => (
-        <Change form={chosen} close={(hasChanged) => (hasChanged ? props.close(true) : setForm())} />
+        <Change
+          form={{ ...chosen, label: `${item()?.title}: ${chosen.label}` }}
+          reload={() => reload(chosen)}
+          close={(hasChanged) => (hasChanged ? props.close(true) : setForm())}
+        />
       )}
     </Show>
   );

@@ -1,5 +1,5 @@
 /** The settings for which messages notify the user, when, and where. */
-import { createMemo, For, onMount, Show, type JSX } from "solid-js";
+import { createEffect, createMemo, For, onMount, Show, type JSX } from "solid-js";
 import { levelOf, quietHours } from "../../machine/attention/alertRules";
 import { requestPreferences } from "../../machine/attention/preferences";
 import { hasNode, placeName } from "../../machine/model/state";
@@ -10,7 +10,9 @@ import { parseQuietHours } from "../../text/quietHours";
 import { localZone } from "../../text/zones";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
-import { FIELD, HINT, LINK, Section, SMALL_BUTTON, submitting, useOutcome } from "./parts";
+import { createForm } from "../parts/form";
+import { RestoredNote } from "../parts/RestoredNote";
+import { FIELD, HINT, LINK, Section, SMALL_BUTTON, useOutcome } from "./parts";
 import { Targets } from "./Targets";
 import { ThisDevice } from "./ThisDevice";
 import { setAlarmsWhenQuiet, setNotifyPreference } from "../../machine/panels/settings";
@@ -146,11 +148,20 @@ function QuietHours(): JSX.Element {
   const { state, run } = useChat();
   const { report, reportBriefly, Outcome } = useOutcome();
   const hours = createMemo(() => quietHours(state)?.hours ?? "22:00-07:00");
+  const form = createForm(state, "quiet hours", () => ({
+    from: hours().slice(0, 5),
+    until: hours().slice(6),
+  }));
   let setButton!: HTMLButtonElement;
-  const save = (field: (name: string) => string) => {
-    const typed = parseQuietHours(`${field("from")}-${field("until")}`);
-    if (typed === null) report({ text: "Choose two different times.", tone: "warn" });
-    else run(setQuiet, typed, reportBriefly);
+  const save = (event: SubmitEvent) => {
+    event.preventDefault();
+    const values = form.values();
+    const typed = parseQuietHours(`${values.from}-${values.until}`);
+    if (typed === null) return report({ text: "Choose two different times.", tone: "warn" });
+    run(setQuiet, typed, (note) => {
+      if (note.tone !== "warn") form.markSaved(values);
+      reportBriefly(note);
+    });
   };
   const end = () => {
     setButton.focus();
@@ -158,13 +169,14 @@ function QuietHours(): JSX.Element {
   };
   return (
     <Section title="Quiet hours">
-      <form class="flex flex-wrap items-center gap-2" onSubmit={submitting(save)}>
-        <input type="time" name="from" aria-label="From" class={FIELD} value={hours().slice(0, 5)} />
+      <form class="flex flex-wrap items-center gap-2" onSubmit={save}>
+        <TimeField label="From" time={form.values().from} set={(time) => form.set("from", time)} />
         to
-        <input type="time" name="until" aria-label="Until" class={FIELD} value={hours().slice(6)} />
+        <TimeField label="Until" time={form.values().until} set={(time) => form.set("until", time)} />
         <button ref={setButton} class={SMALL_BUTTON} aria-label="Set quiet hours">
           Set
         </button>
+        <RestoredNote form={form} />
       </form>
       <p role="status" class="remote mt-1.5">
         <Show
@@ -183,5 +195,22 @@ function QuietHours(): JSX.Element {
       </p>
       <Outcome />
     </Section>
+  );
+}
+
+function TimeField(props: { label: string; time: string; set: (time: string) => void }): JSX.Element {
+  let input!: HTMLInputElement;
+  // A half-filled field has an empty value. Writing that back would erase what the user has typed.
+  createEffect(() => {
+    if (input.value !== props.time) input.value = props.time;
+  });
+  return (
+    <input
+      ref={input}
+      type="time"
+      aria-label={props.label}
+      class={FIELD}
+      onInput={() => props.set(input.value)}
+    />
   );
 }

@@ -4,6 +4,7 @@ import { findPeople, hasName, knownPeople, type KnownPerson } from "../../machin
 import type { State } from "../../machine/model/state";
 import { sanitizeLine } from "../../text/sanitize";
 import { Avatar } from "../parts/Avatar";
+import { createForm, type FormModel } from "../parts/form";
 import { Close } from "../parts/icons";
 import { useChat } from "../context";
 import { ExternalMark } from "./ExternalMark";
@@ -12,6 +13,7 @@ import { useMatches } from "../parts/useOnDemand";
 const SHOWN_MAX = 5;
 
 export interface PeopleChoice {
+  form: FormModel<{ chosen: KnownPerson[]; typed: string }>;
   chosen: () => KnownPerson[];
   setChosen: (people: KnownPerson[]) => void;
   typed: () => string;
@@ -24,11 +26,13 @@ export interface PeopleChoice {
 }
 
 /**
- * Creates the state of a `PeopleField`. The people in `names` are preselected. The list of suggestions omits people for
- * whom `isExcluded` returns true. With `listsAll`, it suggests people before the user has typed anything.
+ * Creates the state of a `PeopleField`, as the form with this `id`. The people in `names` are preselected. The list of
+ * suggestions omits people for whom `isExcluded` returns true. With `listsAll`, it suggests people before the user has
+ * typed anything.
  */
 export function createPeopleChoice(
   state: State,
+  id: string,
   names: string[],
   isExcluded: (person: KnownPerson) => boolean = () => false,
   listsAll = false,
@@ -37,8 +41,12 @@ export function createPeopleChoice(
   const found = createMemo(() => state.onDemand.lacksPeople && state.directory.size);
   const people = createMemo(on(found, () => knownPeople(state)));
   const byName = (name: string) => findPeople(people(), name).find((person) => hasName(person, name));
-  const [chosen, setChosen] = createSignal(names.flatMap((name) => byName(name) ?? []));
-  const [typed, setTyped] = createSignal("");
+  const preselected = names.flatMap((name) => byName(name) ?? []);
+  const form = createForm(state, [id, ...names].join(" "), () => ({ chosen: preselected, typed: "" }));
+  const chosen = () => form.values().chosen;
+  const setChosen = (people: KnownPerson[]) => form.set("chosen", people);
+  const typed = () => form.values().typed;
+  const setTyped = (text: string) => form.set("typed", text);
   const isChosen = (person: KnownPerson) => chosen().some((other) => other.name === person.name);
   const matches = createMemo(() =>
     (listsAll && typed().trim() === "" ? people() : findPeople(people(), typed()))
@@ -50,7 +58,7 @@ export function createPeopleChoice(
     return person && !isChosen(person) ? person : undefined;
   };
   const all = () => chosen().concat(exactMatch() ?? []);
-  return { chosen, setChosen, typed, setTyped, matches, exactMatch, all };
+  return { form, chosen, setChosen, typed, setTyped, matches, exactMatch, all };
 }
 
 interface PeopleFieldProps {

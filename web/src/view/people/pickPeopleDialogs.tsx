@@ -7,6 +7,7 @@ import { showConversation } from "../../machine/rooms/conversations";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { AccountDialog, MAIN_BUTTON, Problem, useClose, useRequests } from "../parts/accountParts";
+import { RestoredNote } from "../parts/RestoredNote";
 import { createPeopleChoice, PeopleField } from "./PeopleField";
 
 export function ConversationDialog(props: { names: string[] }): JSX.Element {
@@ -15,6 +16,7 @@ export function ConversationDialog(props: { names: string[] }): JSX.Element {
   const close = useClose();
   const choice = createPeopleChoice(
     state,
+    "conversation",
     untrack(() => props.names),
     undefined,
     true,
@@ -24,6 +26,7 @@ export function ConversationDialog(props: { names: string[] }): JSX.Element {
     const people = choice.all();
     const answer = await request("conversation", { type: "conversation", users: people.map(userRef) });
     if (!answer) return;
+    choice.form.discard();
     close();
     run(showConversation, answer);
   };
@@ -41,6 +44,7 @@ export function ConversationDialog(props: { names: string[] }): JSX.Element {
           Choose one person or several. Only they can read it: adding somebody later begins a new
           conversation.
         </p>
+        <RestoredNote form={choice.form} />
         <Problem id="partners-problem" class="mt-3" text={problem()} />
         <button type="submit" class={`mt-3 ${MAIN_BUTTON}`} disabled={isBusy() || choice.all().length === 0}>
           Open conversation
@@ -56,6 +60,7 @@ export function AddPeopleDialog(props: { room: string }): JSX.Element {
   const room = untrack(() => findRoom(state, props.room));
   const choice = createPeopleChoice(
     state,
+    `add to ${room?.name}`,
     [],
     ({ uid }) => room !== undefined && isInRoom(room, uid ?? ""),
     true,
@@ -63,12 +68,14 @@ export function AddPeopleDialog(props: { room: string }): JSX.Element {
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
     run(addMembers, props.room, choice.all());
+    choice.form.discard();
     close();
   };
   return (
     <AccountDialog title={`Add people to ${sanitizeLine(signedName(props.room))}`}>
       <form onSubmit={submit}>
         <PeopleField id="added" label="People" choice={choice} hasFocus describedBy="added-effect" />
+        <RestoredNote form={choice.form} />
         <p id="added-effect" class="mt-3 text-sm text-muted">
           The room appears in their list on all their devices. They can leave it again.
         </p>

@@ -7,6 +7,8 @@ import type { ClientFrame } from "../../protocol/frames";
 import { sanitizeText } from "../../text/sanitize";
 import { AccountDialog, MAIN_BUTTON, Problem, useRequests } from "../parts/accountParts";
 import { useChat } from "../context";
+import { createForm } from "../parts/form";
+import { RestoredNote } from "../parts/RestoredNote";
 import { createPeopleChoice, PeopleField } from "../people/PeopleField";
 
 export function CreateRoomDialog(props: {
@@ -16,15 +18,24 @@ export function CreateRoomDialog(props: {
 }): JSX.Element {
   const { state, run } = useChat();
   const { request, problem, isBusy } = useRequests();
-  const choice = createPeopleChoice(state, props.people);
+  const choice = createPeopleChoice(state, `new room ${props.name}`, props.people);
   const typedName = withoutSign(props.name);
+  const form = createForm(state, `name of new room ${props.name}`, () => ({ name: typedName }));
+  const nameAndPeople = {
+    isRestored: () => form.isRestored() || choice.form.isRestored(),
+    discard: () => {
+      form.discard();
+      choice.form.discard();
+    },
+  };
   let input!: HTMLInputElement;
   createEffect(() => problem() !== null && input.focus());
   const submit = async (event: SubmitEvent) => {
     event.preventDefault();
     const people = choice.all();
-    const created = await request("room", { type: "create", room: `&${input.value.trim()}` });
+    const created = await request("room", { type: "create", room: `&${form.values().name.trim()}` });
     if (!created) return;
+    nameAndPeople.discard();
     const { room } = created;
     run(openCreatedRoom, created, props.draft);
     for (const [at, person] of people.entries()) {
@@ -64,10 +75,11 @@ export function CreateRoomDialog(props: {
             autocomplete="off"
             spellcheck={false}
             maxlength={state.limits.room + 1}
-            value={typedName}
+            value={form.values().name}
             // Removes a typed `&`, because the dialog already shows one before the field.
             onInput={() => {
               if (withoutSign(input.value) !== input.value) input.value = withoutSign(input.value);
+              form.set("name", input.value);
             }}
             aria-invalid={problem() !== null}
             aria-describedby="private-room create-problem"
@@ -94,6 +106,7 @@ export function CreateRoomDialog(props: {
             </div>
           )}
         </Show>
+        <RestoredNote form={nameAndPeople} />
         <Problem id="create-problem" class="mt-3" text={problem()} />
         <button type="submit" class={`mt-3 ${MAIN_BUTTON}`} disabled={isBusy()}>
           Create room

@@ -2,7 +2,7 @@
  * Lists the members of a private room. Managers can add people, remove them, and make other members managers. Every
  * member can give up their membership.
  */
-import { createEffect, createSignal, For, onMount, Show, type JSX } from "solid-js";
+import { createEffect, createSignal, For, onCleanup, onMount, Show, type JSX } from "solid-js";
 import { userRef, type KnownPerson } from "../../machine/people/knownPeople";
 import { isManager } from "../../machine/people/personActions";
 import { requestPeople } from "../../machine/people/presence";
@@ -19,6 +19,7 @@ import {
   useRequests,
 } from "../parts/accountParts";
 import { useChat } from "../context";
+import { RestoredNote } from "../parts/RestoredNote";
 import { MemberQuestion, titleFor, type MemberChange } from "./MemberQuestion";
 import { MoreMenu } from "../parts/MoreMenu";
 import { createPeopleChoice, PeopleField, type PeopleChoice } from "../people/PeopleField";
@@ -55,7 +56,14 @@ function Members(props: {
   const isMember = ({ uid }: { uid: string | null }) => props.room.members.some((one) => one.uid === uid);
   // The names that the user has typed are kept here and not in `AddForm`, because a confirmation such as "Take bob
   // out?" unmounts the form for a while.
-  const choice = createPeopleChoice(state, action?.kind === "add" ? action.names : [], isMember);
+  const choice = createPeopleChoice(
+    state,
+    `members of ${props.room.name}`,
+    action?.kind === "add" ? action.names : [],
+    isMember,
+  );
+  // Adding the preselected people empties the field, which is no input to keep.
+  onCleanup(() => choice.all().length === 0 && choice.form.discard());
   // If the dialog opened directly on a confirmation, cancelling that confirmation closes the dialog. Cancelling a later
   // one returns to the member list.
   const firstChange = props.change;
@@ -211,6 +219,7 @@ function AddForm(props: AddFormProps): JSX.Element {
         hasFocus={matchMedia("(hover: hover)").matches}
         describedBy="new-members-effect new-members-problem"
       />
+      <RestoredNote form={choice.form} />
       <p id="new-members-effect" class="mt-2 text-sm">
         They will see everything that was said here, from the beginning.
       </p>

@@ -16,6 +16,8 @@ import {
   useClose,
   useRequests,
 } from "../parts/accountParts";
+import { createForm } from "../parts/form";
+import { RestoredNote } from "../parts/RestoredNote";
 
 /** Nobody would scroll through a longer list instead of using the filter. */
 const SHOWN_MAX = 100;
@@ -26,7 +28,13 @@ export function RenameRoomDialog(props: { room: string }): JSX.Element {
   const { state, run } = useChat();
   const { request, problem, forgetRefusal, isBusy } = useRequests();
   const close = useClose();
-  const [typed, setTyped] = createSignal(untrack(() => props.room.replace(/^&/, "")));
+  const form = createForm(
+    state,
+    untrack(() => `rename ${props.room}`),
+    () => ({ name: props.room.replace(/^&/, "") }),
+  );
+  const typed = () => form.values().name;
+  const setTyped = (name: string) => form.set("name", name);
   const name = () => typed().replace(isPrivate(props.room) ? /^\s*[#&]/ : /^\s*#/, "");
   const submit = async (event: SubmitEvent) => {
     event.preventDefault();
@@ -36,6 +44,7 @@ export function RenameRoomDialog(props: { room: string }): JSX.Element {
       name: name().trim(),
     });
     if (!answer) return;
+    form.discard();
     close();
     run(onRoomState, answer);
   };
@@ -66,6 +75,7 @@ export function RenameRoomDialog(props: { room: string }): JSX.Element {
         <p id="rename-effect" class="remote mt-3 text-sm text-muted">
           Messages, people and settings stay. Links and webhooks with {shown(props.room)} keep working.
         </p>
+        <RestoredNote form={form} />
         <Problem id="rename-problem" class="mt-3" text={problem()} />
         <button type="submit" class={`mt-3 ${MAIN_BUTTON}`} disabled={isBusy()}>
           Rename

@@ -1,5 +1,5 @@
 /** Sets up the team: its name, the rooms in which new members land, and its invitation. A new owner sees it first. */
-import { createSignal, type JSX, onCleanup, Show } from "solid-js";
+import { type JSX, onCleanup, Show } from "solid-js";
 import { hasNode } from "../../machine/model/state";
 import { openRoom } from "../../machine/rooms/rooms";
 import type { ClientFrame } from "../../protocol/frames";
@@ -7,6 +7,8 @@ import { useChat } from "../context";
 import { SMALL_BUTTON } from "../notifications/parts";
 import { ThisDevice } from "../notifications/ThisDevice";
 import { AccountDialog, MAIN_BUTTON, Problem, useClose, useRequests } from "../parts/accountParts";
+import { createForm } from "../parts/form";
+import { RestoredNote } from "../parts/RestoredNote";
 import { LandingRooms, roomsIn } from "./LandingRooms";
 import { OpenChatWarning } from "./OpenChatBar";
 import { TeamInvitation } from "./TeamInvitation";
@@ -22,24 +24,24 @@ export function TeamDialog(): JSX.Element {
   const naming = useRequests();
   const choosing = useRequests();
   const finishing = useRequests();
-  const [typedName, setTypedName] = createSignal<string | null>(null);
-  const [typedRooms, setTypedRooms] = createSignal("");
+  const form = createForm(state, "team", () => ({ name: state.teamName ?? "", newRooms: "" }));
   const set = async (requests: typeof naming, change: Change) =>
     (await requests.request("team", { type: "set_team", ...change })) !== null;
 
   // Closing the welcome is an answer too, so it does not return at the next visit.
   onCleanup(() => state.team.welcome && hasNode(state) && void set(finishing, { welcomed: true }));
   const saveName = async () => {
-    const name = typedName();
-    if (name !== null && !(await set(naming, { name }))) return false;
-    if (typedName() === name) setTypedName(null);
+    const { name } = form.changes();
+    if (name === undefined) return true;
+    if (!(await set(naming, { name }))) return false;
+    form.markSaved({ name });
     return true;
   };
   const addRooms = async () => {
-    const typed = typedRooms();
-    const added = roomsIn(typed);
+    const { newRooms } = form.values();
+    const added = roomsIn(newRooms);
     if (added.length > 0 && !(await set(choosing, { rooms: [...state.team.rooms, ...added] }))) return false;
-    if (typedRooms() === typed) setTypedRooms("");
+    form.markSaved({ newRooms });
     return true;
   };
   /** Also saves what is typed but not saved yet. */
@@ -65,6 +67,7 @@ export function TeamDialog(): JSX.Element {
             Welcome! You own {state.teamName ?? "this chat"}. Choose its rooms, and invite your team.
           </p>
         </Show>
+        <RestoredNote form={form} />
         <form
           class="flex items-center gap-2"
           onSubmit={(event) => {
@@ -79,12 +82,12 @@ export function TeamDialog(): JSX.Element {
             id="team-name"
             class="field min-w-0 flex-1 px-3 py-2"
             autocomplete="off"
-            value={typedName() ?? state.teamName ?? ""}
+            value={form.values().name}
             aria-invalid={naming.problem() !== null}
             aria-describedby="team-name-problem"
-            onInput={(event) => setTypedName(event.currentTarget.value)}
+            onInput={(event) => form.set("name", event.currentTarget.value)}
           />
-          <Show when={typedName() !== null}>
+          <Show when={form.changes().name !== undefined}>
             <button
               type="submit"
               class={`self-stretch ${SMALL_BUTTON}`}
@@ -97,8 +100,8 @@ export function TeamDialog(): JSX.Element {
         <Problem id="team-name-problem" class="not-empty:mt-2" text={naming.problem()} />
         <div class={SECTION}>
           <LandingRooms
-            typed={typedRooms()}
-            setTyped={setTypedRooms}
+            typed={form.values().newRooms}
+            setTyped={(text) => form.set("newRooms", text)}
             addTyped={addRooms}
             setRooms={(rooms) => set(choosing, { rooms })}
             isBusy={choosing.isBusy()}
