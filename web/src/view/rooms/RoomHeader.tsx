@@ -15,16 +15,39 @@ import { sanitizeLine } from "../../text/sanitize";
 import { ConnectionStatus } from "../status/ConnectionStatus";
 import { useChat } from "../context";
 import { joinDetails } from "../parts/direction";
+import { lazyView } from "../lazyView";
 import { Magnifier, Menu, People, Pin } from "../parts/icons";
 import { ConversationSign, RoomName, shownTitle } from "./RoomTitle";
 import { RetentionLabel } from "./RetentionLabel";
 import { RoomMenu } from "../parts/MoreMenu";
-import { TopicField } from "./TopicField";
 import { countText } from "./UnreadBadge";
 import { isArchived } from "../../machine/model/roomStates";
 import { externalLabel } from "../../machine/people/knownPeople";
 
+const TopicPanel = lazyView(() => import("./TopicPanel").then((part) => part.TopicPanel));
+
 export function RoomHeader(props: { room: Room }): JSX.Element {
+  const { run } = useChat();
+  const [showsTopic, setShowsTopic] = createSignal(false);
+  const closeTopic = () => {
+    setShowsTopic(false);
+    run((context) => context.addEffect({ type: "focus_composer" }));
+  };
+  return (
+    <>
+      <HeaderBar
+        room={props.room}
+        showsTopic={showsTopic()}
+        toggleTopic={() => setShowsTopic(!showsTopic())}
+      />
+      <Show when={showsTopic()}>
+        <TopicPanel room={props.room} close={closeTopic} />
+      </Show>
+    </>
+  );
+}
+
+function HeaderBar(props: { room: Room; showsTopic: boolean; toggleTopic: () => void }): JSX.Element {
   const { state, run } = useChat();
   const direct = () => isDirect(props.room.name);
   const partner = () => (direct() ? state.directory.byUid(props.room.people[0]?.uid ?? "") : undefined);
@@ -81,7 +104,7 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
           when={!isConversation(props.room) && !isArchived(state, props.room.name)}
           fallback={<span class="remote truncate text-sm text-muted max-sm:text-xs">{about()}</span>}
         >
-          <Topic room={props.room} />
+          <Topic room={props.room} isOpen={props.showsTopic} toggle={props.toggleTopic} />
         </Show>
       </div>
       <ConnectionStatus />
@@ -130,28 +153,22 @@ export function RoomHeader(props: { room: Room }): JSX.Element {
   );
 }
 
-function Topic(props: { room: Room }): JSX.Element {
-  const [isEditing, setEditing] = createSignal(false);
+function Topic(props: { room: Room; isOpen: boolean; toggle: () => void }): JSX.Element {
+  const text = () => sanitizeLine(props.room.topic) || "Set a topic";
   return (
-    <Show
-      when={isEditing()}
-      fallback={
-        <div
-          class={`flex items-baseline gap-x-2 max-sm:flex-wrap sm:flex-1 ${props.room.retention > 0 ? "sm:min-w-40" : "min-w-0"}`}
-        >
-          <button
-            class="remote min-w-0 truncate rounded text-left text-sm text-muted hover:text-ink max-sm:text-xs"
-            hidden={props.room.isCopy && props.room.topic === ""}
-            title={props.room.topic === "" ? "Set a topic" : sanitizeLine(props.room.topic)}
-            onClick={() => setEditing(true)}
-          >
-            {props.room.topic === "" ? "Set a topic" : sanitizeLine(props.room.topic)}
-          </button>
-          <RetentionLabel room={props.room} />
-        </div>
-      }
+    <div
+      class={`flex items-baseline gap-x-2 max-sm:flex-wrap sm:flex-1 ${props.room.retention > 0 ? "sm:min-w-40" : "min-w-0"}`}
     >
-      <TopicField topic={props.room.topic} close={() => setEditing(false)} />
-    </Show>
+      <button
+        class="remote min-w-0 truncate rounded text-left text-sm text-muted hover:text-ink max-sm:text-xs"
+        hidden={props.room.isCopy && props.room.topic === ""}
+        title={text()}
+        aria-expanded={props.isOpen}
+        onClick={() => props.toggle()}
+      >
+        {text()}
+      </button>
+      <RetentionLabel room={props.room} />
+    </div>
   );
 }
