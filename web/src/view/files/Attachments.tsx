@@ -59,24 +59,44 @@ export function textWithoutLinks(message: Message): string {
   return splitLinks(idOf(message), message.text).text;
 }
 
+/** The files of a message in a room. The viewer goes on to the room's other images. */
 export function Attachments(props: { room: Room; message: Message }): JSX.Element {
+  const { state } = useChat();
+  const allFiles = () =>
+    props.room.timeline
+      .filter(isSentMessage)
+      .filter(({ from, uid }) => !isIgnored(state, from, uid))
+      .flatMap(filesOf);
+  return (
+    <FileList
+      files={filesOf(props.message)}
+      isSent={props.message.status === "sent"}
+      isCopy={props.room.isCopy}
+      gallery={allFiles}
+    />
+  );
+}
+
+export function FileList(props: {
+  files: Attachment[];
+  isSent: boolean;
+  /** Whether the message comes from the offline copy. */
+  isCopy: boolean;
+  /** Returns the files among which the viewer moves. */
+  gallery: () => Attachment[];
+}): JSX.Element {
   const { state, run } = useChat();
   // A file keeps its object when its message changes, so that a reaction does not stop a video.
   const files = createMemo<Attachment[]>(
-    (known) => filesOf(props.message).map((file) => known.find(({ path }) => path === file.path) ?? file),
+    (known) => props.files.map((file) => known.find(({ path }) => path === file.path) ?? file),
     [],
   );
   const images = () => files().filter(({ pixels }) => pixels !== null);
   const others = () => files().filter(({ pixels }) => pixels === null);
-  const isSent = () => props.message.status === "sent";
+  const isSent = () => props.isSent;
   // The links to plain files need the cookie too.
   createEffect(() => files().length > 0 && hasPass(state));
-  const view = (file: Attachment) => {
-    const shown = props.room.timeline
-      .filter(isSentMessage)
-      .filter(({ from, uid }) => !isIgnored(state, from, uid));
-    run(viewImage, file, shown.flatMap(filesOf));
-  };
+  const view = (file: Attachment) => run(viewImage, file, props.gallery());
   return (
     <Show when={files().length > 0}>
       <div class="flex flex-col items-start gap-1.5 py-1">
@@ -96,9 +116,7 @@ export function Attachments(props: { room: Room; message: Message }): JSX.Elemen
           {(file) => (
             <Show
               when={
-                isSent() &&
-                state.offline.isShown &&
-                (props.room.isCopy || file.path in state.offline.copy.files)
+                isSent() && state.offline.isShown && (props.isCopy || file.path in state.offline.copy.files)
               }
               fallback={<FileCard file={file} isSent={isSent()} />}
             >

@@ -4,9 +4,11 @@ import { placeName } from "../../machine/model/state";
 import { setPanel } from "../../machine/panels/ui";
 import { jumpToMessage } from "../../machine/rooms/jump";
 import type { WireMessage } from "../../protocol/frames";
+import { attachmentsOf, splitLinks } from "../../text/fileLinks";
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
 import { fullTime, isoTime } from "../../text/time";
 import { useChat } from "../context";
+import { FileList } from "../files/Attachments";
 import { MessageText } from "../messages/MessageText";
 import { PersonName } from "../people/PersonName";
 import { Avatar } from "./Avatar";
@@ -27,6 +29,7 @@ export function MessageCard(props: {
 }): JSX.Element {
   const { state, run } = useChat();
   const text = () => sanitizeText(props.message.text ?? "");
+  const files = () => attachmentsOf(props.message.id, text());
   const go = () => {
     // On narrow screens, the panel covers the room.
     if (!matchMedia("(min-width: 64rem)").matches) run(setPanel, "none");
@@ -63,7 +66,12 @@ export function MessageCard(props: {
       </button>
       {props.isWhole && (
         <div class="px-2 pb-1">
-          <MessageText text={text()} edited={props.message.edited ?? null} isUnfolded />
+          <MessageText
+            text={splitLinks(props.message.id, text()).text}
+            edited={props.message.edited ?? null}
+            isUnfolded
+          />
+          <FileList files={files()} isSent isCopy={state.offline.isShown} gallery={files} />
         </div>
       )}
       <For each={props.isWhole ? [] : linksOf(parseMarkdown(text())).slice(0, LINKS_MAX)}>
