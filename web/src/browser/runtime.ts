@@ -88,7 +88,7 @@ export function startChat(): Chat {
       opened: () => dispatch({ type: "connection_opened", serial }),
       received: () => dispatch({ type: "connection_data", serial }),
       progressed: () => dispatch({ type: "connection_progress", serial }),
-      frame: (frame) => dispatch({ type: "connection_frame", serial, frame: withSentence(frame) }),
+      frame: (frame) => dispatch({ type: "connection_frame", serial, frame: withSentence(frame, state) }),
       closed: () => {
         connections.delete(serial);
         dispatch({ type: "connection_closed", serial });
@@ -185,9 +185,10 @@ export function startChat(): Chat {
   return chat;
 }
 
-function withSentence(frame: ServerFrame): ServerFrame {
+function withSentence(frame: ServerFrame, { directory }: State): ServerFrame {
+  const isName = (word: string) => directory.byName(word) !== undefined;
   return frame.type === "error" || frame.type === "disconnect"
-    ? { ...frame, message: asSentence(frame.message) }
+    ? { ...frame, message: asSentence(frame.message, isName) }
     : frame;
 }
 

@@ -136,10 +136,7 @@ function NameForm(): JSX.Element {
             />
             <Show when={state.signInForm.notice}>
               {(notice) => (
-                <p
-                  id="notice"
-                  class={`remote col-span-2 text-sm first-letter:uppercase ${asksPassword() ? "" : "order-last"}`}
-                >
+                <p id="notice" class={`remote col-span-2 text-sm ${asksPassword() ? "" : "order-last"}`}>
                   {sanitizeText(notice())}
                 </p>
               )}

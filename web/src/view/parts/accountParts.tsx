@@ -86,9 +86,7 @@ export function useRequests() {
 export function Problem(props: { text: string | null; id?: string; class?: string }): JSX.Element {
   return (
     <div id={props.id} role="alert" class={`text-sm text-bad ${props.class ?? ""}`}>
-      <Show when={props.text}>
-        {(text) => <p class="remote first-letter:uppercase">{sanitizeText(text())}</p>}
-      </Show>
+      <Show when={props.text}>{(text) => <p class="remote">{sanitizeText(text())}</p>}</Show>
     </div>
   );
 }

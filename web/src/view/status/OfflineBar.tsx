@@ -25,7 +25,7 @@ export function OfflineBar(): JSX.Element {
         <Switch>
           <Match when={state.connection.phase === "ended"}>
             {/* An administrator has removed the user, so a button to try again would not help. */}
-            <p class="remote first-letter:uppercase">
+            <p class="remote">
               {sanitizeLine(state.connection.endReason)}. You can still read and copy what is loaded. To come
               back, ask an administrator to let you in again, and then reload the web app.
             </p>
