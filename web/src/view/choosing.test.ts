@@ -47,18 +47,16 @@ interface Step {
 
 test.each(cases.presses)("presses %#: $waiting", ({ waiting: pages, steps, acknowledged }) => {
   vi.useFakeTimers({ now: 0 });
-  const [waiting, setWaiting] = createSignal<string[]>(pages);
-  const guard = createRoot(() => createPressGuard(() => waiting()[0]));
+  const waiting = [...pages] as string[];
+  const [shown, setShown] = createSignal(waiting[0]);
+  const isSettling = createRoot(() => createPressGuard(shown));
   const pressed: string[] = [];
-  const acknowledge = () => {
-    pressed.push(...waiting().slice(0, 1));
-    setWaiting(waiting().slice(1));
-  };
   for (const { at, arrives, taken } of steps as Step[]) {
     vi.advanceTimersByTime(at - Date.now());
-    if (arrives) setWaiting([...waiting(), arrives]);
-    else if (taken) setWaiting(waiting().filter((page) => page !== taken));
-    else guard.press(acknowledge);
+    if (arrives) waiting.push(arrives);
+    else if (taken) waiting.splice(waiting.indexOf(taken), 1);
+    else if (!isSettling()) pressed.push(...waiting.splice(0, 1));
+    setShown(waiting[0]);
   }
   expect(pressed).toEqual(acknowledged);
 });

@@ -27,7 +27,7 @@ export function UrgentLine(props: { urgent: UrgentMessage }): JSX.Element {
   const { state, run } = useChat();
   const taker = () => {
     const person = props.urgent.acknowledged_by;
-    return sanitizeLine(state.directory.markedName(person?.name ?? "somebody", person?.uid));
+    return joinNames([state.directory.markedName(person?.name ?? "somebody", person?.uid)]);
   };
   // A node of the previous release does not say who may resolve a page.
   const mayResolve = () =>
@@ -35,7 +35,7 @@ export function UrgentLine(props: { urgent: UrgentMessage }): JSX.Element {
     (isWaiting(props.urgent) && (authorOf(props.urgent) === state.me?.uid || isAdministrator(state.rank)));
   const mayAcknowledge = () => props.urgent.may_acknowledge && !isAcknowledging(state, props.urgent);
   // Resolve moves into the place of Acknowledge.
-  const guard = createPressGuard(() => (mayAcknowledge() ? "acknowledge" : undefined));
+  const isSettling = createPressGuard(() => (mayAcknowledge() ? "acknowledge" : undefined));
   const resolve = () => run(requestWithToast, { type: "urgent", id: props.urgent.id, on: false });
   const text = () =>
     ({
@@ -56,7 +56,7 @@ export function UrgentLine(props: { urgent: UrgentMessage }): JSX.Element {
         </button>{" "}
       </Show>
       <Show when={mayResolve()}>
-        <button class="text-button" aria-disabled={guard.isSettling()} onClick={() => guard.press(resolve)}>
+        <button class="text-button" aria-disabled={isSettling()} onClick={() => isSettling() || resolve()}>
           Resolve
         </button>
       </Show>
@@ -91,8 +91,9 @@ export function OfflineUrgentLine(props: { room: Room; message: Message }): JSX.
 export function UrgentBar(): JSX.Element {
   const { state, run } = useChat();
   const waiting = createMemo(() => waitingUrgent(state));
-  const guard = createPressGuard(() => waiting()[0]?.id);
+  const isSettling = createPressGuard(() => waiting()[0]?.id);
   const acknowledge = (messages: UrgentMessage[]) => {
+    if (isSettling()) return;
     run(acknowledgeAll, messages, newNonce());
     if (waiting().length === 0) run((context) => context.addEffect({ type: "focus_composer" }));
   };
@@ -115,15 +116,15 @@ export function UrgentBar(): JSX.Element {
             </strong>{" "}
             <span class="line-clamp-2 very-low:line-clamp-1">
               Urgent{waiting().length > 1 && ` (1 of ${waiting().length})`} from{" "}
-              {sanitizeLine(state.directory.markedName(message().from, authorOf(message())))}
+              <bdi>{sanitizeLine(state.directory.markedName(message().from, authorOf(message())))}</bdi>
               {!message().room.startsWith("@") && ` in ${sanitizeLine(placeName(state, message().room))}`}
             </span>
           </button>
           <div class="flex flex-none gap-2 max-sm:flex-col very-low:flex-row">
             <button
               class="rounded-lg bg-bad px-3 py-1.5 font-semibold text-paper hover:opacity-90 aria-disabled:opacity-60 pointer-coarse:min-h-11"
-              aria-disabled={guard.isSettling()}
-              onClick={() => guard.press(() => acknowledge([message()]))}
+              aria-disabled={isSettling()}
+              onClick={() => acknowledge([message()])}
             >
               Acknowledge
             </button>
@@ -131,8 +132,8 @@ export function UrgentBar(): JSX.Element {
               <button
                 class="rounded-lg border border-bad px-3 py-1.5 font-semibold text-bad hover:opacity-90 aria-disabled:opacity-60 pointer-coarse:min-h-11"
                 title="Acknowledge all"
-                aria-disabled={guard.isSettling()}
-                onClick={() => guard.press(() => acknowledge(waiting()))}
+                aria-disabled={isSettling()}
+                onClick={() => acknowledge(waiting())}
               >
                 All {waiting().length}
               </button>

@@ -1,4 +1,3 @@
-import { createSignal } from "solid-js";
 import { expect, test } from "vitest";
 import { initialState } from "../../machine/model/state";
 import { createForm } from "./form";
@@ -13,10 +12,10 @@ function openForm(initial = () => PROFILE, uid = expect.getState().currentTestNa
 }
 
 test("a field that the user has left alone follows a change from elsewhere, and is not sent", () => {
-  const [profile, setProfile] = createSignal(PROFILE);
-  const form = openForm(profile);
+  let profile = PROFILE;
+  const form = openForm(() => profile);
   form.set("status", "on call");
-  setProfile({ ...PROFILE, name: "Ann Lee", status: "lunch" });
+  profile = { ...PROFILE, name: "Ann Lee", status: "lunch" };
   expect(form.values()).toEqual({ name: "Ann Lee", status: "on call", rooms: ["ops"] });
   expect(form.changes()).toEqual({ status: "on call" });
 });

@@ -27,10 +27,10 @@ export function ignoreSecondClicks(): void {
 }
 
 /**
- * Guards a control that stays in place while its target changes, against keys and slow taps too. `press` does nothing
- * if the control had another target less than `SETTLE_MS` ago. The control shows `isSettling` as `aria-disabled`.
+ * Guards a control that stays in place while its target changes, against keys and slow taps too. Returns whether
+ * the control had another target less than `SETTLE_MS` ago. It then ignores presses, and is `aria-disabled`.
  */
-export function createPressGuard(target: () => string | undefined) {
+export function createPressGuard(target: () => string | undefined): () => boolean {
   const [isSettling, setSettling] = createSignal(false);
   let timer: ReturnType<typeof setTimeout> | undefined;
   createComputed(
@@ -42,8 +42,5 @@ export function createPressGuard(target: () => string | undefined) {
     }),
   );
   onCleanup(() => clearTimeout(timer));
-  const press = (action: () => void) => {
-    if (!isSettling()) action();
-  };
-  return { isSettling, press };
+  return isSettling;
 }
