@@ -75,12 +75,14 @@ function ReplyOrEditBar(props: { room: Room }): JSX.Element {
         <Show when={props.room.draft.editing !== null} fallback={<Reply class="size-4 flex-none" />}>
           <Pencil class="size-4 flex-none" />
         </Show>
-        <span class="remote min-w-0 flex-1 truncate">
+        <span class="remote line-of-parts flex-1">
           <Show
             when={props.room.draft.editing === null}
             fallback={
               <>
-                Editing your message<span class="max-sm:hidden">. Esc cancels</span>
+                <span>
+                  Editing your message<span class="max-sm:hidden">. Esc cancels</span>
+                </span>
               </>
             }
           >
@@ -113,12 +115,15 @@ function CommandTargetBar(props: { room: Room }): JSX.Element {
       }
     >
       {(message) => (
-        <p role="status" data-testid="command-target" class="remote truncate px-2 py-1 text-xs text-muted">
+        <p
+          role="status"
+          data-testid="command-target"
+          class="remote line-of-parts px-2 py-1 text-xs text-muted"
+        >
           Applies to{" "}
           <strong class="font-semibold">
-            {sanitizeLine(state.directory.markedName(message().from, message().uid))}
-          </strong>
-          {": "}
+            {sanitizeLine(state.directory.markedName(message().from, message().uid))}:
+          </strong>{" "}
           <span>{message().deleted ? "a deleted message" : toPreview(sanitizeText(message().text))}</span>
         </p>
       )}

@@ -236,7 +236,7 @@ function ReplyQuote(props: { room: Room; id: string }): JSX.Element {
           : run(showInThread, props.id)
       }
     >
-      <span class="remote block truncate">
+      <span class="remote line-of-parts">
         <Show when={original()} fallback="an earlier message">
           {(message) => (
             <>

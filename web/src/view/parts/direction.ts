@@ -2,7 +2,6 @@
  * Text from people gets its direction from its first letter. The class `remote` in `styles.css` is that rule for
  * elements. These functions serve the parts of a line that have no such element.
  */
-import { sanitizeLine } from "../../text/sanitize";
 
 const STARTS_RIGHT_TO_LEFT =
   /^\P{L}*(?=\p{L})[\p{sc=Hebrew}\p{sc=Arabic}\p{sc=Syriac}\p{sc=Thaana}\p{sc=Nko}\p{sc=Adlam}]/u;
@@ -14,9 +13,4 @@ export function isRightToLeft(text: string): boolean {
 /** Keeps a name from turning the English sentence around it. Sanitizing removes the marks, so it has to come first. */
 export function isolate(name: string): string {
   return isRightToLeft(name) ? `\u2068${name}\u2069` : name;
-}
-
-/** Joins details as in "external · on call · away", and leaves out the empty ones. */
-export function joinDetails(details: (string | false | null | undefined)[]): string {
-  return details.flatMap((detail) => (detail ? isolate(sanitizeLine(detail)) : [])).join(" · ");
 }

@@ -19,7 +19,7 @@ import {
 import { sanitizeLine } from "../../text/sanitize";
 import { Avatar } from "../parts/Avatar";
 import { useChat } from "../context";
-import { joinDetails } from "../parts/direction";
+import { DetailsLine } from "../parts/DetailsLine";
 import { Close, People, Plus } from "../parts/icons";
 import { PresenceDot } from "../parts/PresenceDot";
 import { PersonMenu } from "./PersonMenu";
@@ -131,7 +131,7 @@ function Person(props: { person: RoomPerson | undefined; uid: string }): JSX.Ele
   });
   const profile = () => state.directory.byUid(props.uid);
   const shown = () => state.directory.shownName(person().name, props.uid);
-  const about = () => joinDetails([isPaused() && "do not disturb", shown().handle, profile()?.status]);
+  const about = () => [isPaused() && "do not disturb", shown().handle, profile()?.status];
   const isOnline = () => person().presence === "online";
   const isPaused = createMemo(() => presenceText(state, profile()) === "do not disturb");
   const presence = () => (isPaused() ? "do not disturb" : person().presence);
@@ -164,11 +164,7 @@ function Person(props: { person: RoomPerson | undefined; uid: string }): JSX.Ele
               on call for {rotations()}
             </span>
           </Show>
-          <Show when={about()}>
-            <span class="remote block truncate text-xs text-muted" title={about()}>
-              {about()}
-            </span>
-          </Show>
+          <DetailsLine details={about()} class="text-xs text-muted" />
         </span>
         <ExternalMark uid={props.uid} />
         <Show when={ignored() || !isOnline()}>

@@ -14,7 +14,7 @@ import { setOverlay, setPanel, toggleDrawer } from "../../machine/panels/ui";
 import { sanitizeLine } from "../../text/sanitize";
 import { ConnectionStatus } from "../status/ConnectionStatus";
 import { useChat } from "../context";
-import { joinDetails } from "../parts/direction";
+import { DetailsLine } from "../parts/DetailsLine";
 import { lazyView } from "../lazyView";
 import { Magnifier, Menu, People, Pin } from "../parts/icons";
 import { ConversationSign, RoomName, shownTitle } from "./RoomTitle";
@@ -53,14 +53,10 @@ function HeaderBar(props: { room: Room; showsTopic: boolean; toggleTopic: () => 
   const partner = () => (direct() ? state.directory.byUid(props.room.people[0]?.uid ?? "") : undefined);
   const about = () =>
     props.room.name === `@${state.me?.name}`
-      ? "Notes to yourself: only you see them"
+      ? ["Notes to yourself: only you see them"]
       : isArchived(state, props.room.name)
-        ? joinDetails(["archived", props.room.topic])
-        : joinDetails([
-            externalLabel(state, props.room),
-            partner()?.status,
-            partner() && presenceText(state, partner()),
-          ]);
+        ? ["archived", props.room.topic]
+        : [externalLabel(state, props.room), partner()?.status, partner() && presenceText(state, partner())];
   const isPeopleClosed = () => state.lists.sidebar.includes("people");
   const showsPeople = () => !isPeopleClosed() && state.panel === "none";
   const togglePeople = () => {
@@ -102,7 +98,7 @@ function HeaderBar(props: { room: Room; showsTopic: boolean; toggleTopic: () => 
         </h1>
         <Show
           when={!isConversation(props.room) && !isArchived(state, props.room.name)}
-          fallback={<span class="remote truncate text-sm text-muted max-sm:text-xs">{about()}</span>}
+          fallback={<DetailsLine details={about()} class="text-sm text-muted max-sm:text-xs" />}
         >
           <Topic room={props.room} isOpen={props.showsTopic} toggle={props.toggleTopic} />
         </Show>
