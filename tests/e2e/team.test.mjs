@@ -150,7 +150,9 @@ test("picking people finds their conversation again, and the switcher finds who 
   const maya = await team.sign_in("maya", TOUCH_PHONE);
   await show_rooms(maya);
   await maya.getByRole("button", { name: "New direct message" }).tap();
-  for (const name of ["lena", "ivo"]) await maya.getByRole("option", { name }).tap();
+  // The second row moves under the finger, so two taps at once would be a double tap, whose second half is ignored.
+  await maya.getByRole("option", { name: "lena" }).tap();
+  await maya.getByRole("option", { name: "ivo" }).click();
   await maya.getByRole("button", { name: "Open conversation" }).tap();
   await heading(maya, "ivo, lena");
   await in_room(maya, "write the report").waitFor();
