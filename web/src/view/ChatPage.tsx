@@ -21,8 +21,10 @@ import { watchAlerts } from "../browser/alerts";
 import { NoRoom } from "./rooms/NoRoom";
 import { Banner } from "./status/Banner";
 import { PeoplePanel } from "./people/PeoplePanel";
-import { UnsentTexts } from "./rooms/UnsentTexts";
 import { Panels } from "./Panels";
+import { lazyView } from "./lazyView";
+
+const UnsentTexts = lazyView(() => import("./rooms/UnsentTexts").then((part) => part.UnsentTexts));
 
 export function ChatPage(): JSX.Element {
   const chat = useChat();
@@ -114,7 +116,9 @@ export function ChatPage(): JSX.Element {
           </Show>
           {/* The unsent texts and the toasts have the class `order-1`, and the composer has `order-2`. So they appear
               between the messages and the composer, and cover neither. */}
-          <UnsentTexts />
+          <Show when={state.lists.unsent.length > 0}>
+            <UnsentTexts />
+          </Show>
         </main>
         <Toasts />
       </div>

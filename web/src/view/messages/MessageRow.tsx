@@ -10,7 +10,7 @@ import { showInThread } from "../../machine/threads/threads";
 import { MESSAGE_GROUP_US } from "../../protocol/limits";
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
 import { fullTime, isoTime } from "../../text/time";
-import { PageAgain } from "../attention/PageAgain";
+import { lazyView } from "../lazyView";
 import { Avatar } from "../parts/Avatar";
 import { formatClock, formatMoment } from "../parts/displayTime";
 import { useChat } from "../context";
@@ -28,6 +28,8 @@ import { setOverlay } from "../../machine/panels/ui";
 import type { UrgentMessage } from "../../protocol/generated";
 import { UncalledWords } from "../attention/UncalledWords";
 import { OfflineUrgentLine, UrgentLine } from "../attention/urgent";
+
+const PageAgain = lazyView(() => import("../attention/PageAgain").then((part) => part.PageAgain));
 
 const UNREPLICATED = "Saved on a server that is cut off. Some people may not see it yet.";
 
