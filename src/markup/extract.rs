@@ -3,6 +3,7 @@
 
 use super::alert_labels;
 use super::blocks::{Block, parse_blocks};
+use super::forwarded::remove_forwarded;
 use super::inline::{Inline, Mark};
 
 const HEADLINE_CHARS_MAX: usize = 100;
@@ -21,7 +22,7 @@ const ALERT_STATES: [&str; 4] = [
 /// Returns the URLs of all links, in order of appearance and without duplicates.
 pub fn link_addresses(text: &str) -> Vec<String> {
     let mut found = Vec::new();
-    for inline in leaves(text) {
+    for inline in leaves(blocks_of(text)) {
         if let Inline::Link(link) = inline
             && !found.contains(&link.address)
         {
@@ -31,12 +32,16 @@ pub fn link_addresses(text: &str) -> Vec<String> {
     found
 }
 
-/// Returns the pieces of a text that are neither code nor links.
+/// Returns the pieces of a text that can mention somebody: all but code, links and forwarded messages.
 pub fn prose(text: &str) -> Vec<String> {
-    let pieces = leaves(text).into_iter().filter_map(|inline| match inline {
-        Inline::Text(text) | Inline::Mention(text) | Inline::Room(text) => Some(text),
-        Inline::Code(_) | Inline::Link(_) | Inline::Marked(..) => None,
-    });
+    let mut blocks = blocks_of(text);
+    remove_forwarded(&mut blocks);
+    let pieces = leaves(blocks)
+        .into_iter()
+        .filter_map(|inline| match inline {
+            Inline::Text(text) | Inline::Mention(text) | Inline::Room(text) => Some(text),
+            Inline::Code(_) | Inline::Link(_) | Inline::Marked(..) => None,
+        });
     pieces.collect()
 }
 
@@ -188,24 +193,22 @@ fn plain_inlines(inlines: Vec<Inline>) -> String {
     texts.collect()
 }
 
-/// Returns the parts of all texts in order, with their emphasis removed.
-fn leaves(text: &str) -> Vec<Inline> {
+fn blocks_of(text: &str) -> Vec<Block> {
     if super::is_plain(text) {
-        return vec![Inline::Text(text.to_owned())];
+        return vec![Block::Paragraph(vec![Inline::Text(text.to_owned())])];
     }
-    leaves_of_blocks(parse_blocks(text))
+    parse_blocks(text)
 }
 
-fn leaves_of_blocks(blocks: Vec<Block>) -> Vec<Inline> {
+/// Returns the parts of all texts in order, with their emphasis removed.
+fn leaves(blocks: Vec<Block>) -> Vec<Inline> {
     let leaves = blocks.into_iter().flat_map(|block| match block {
         Block::Paragraph(text) | Block::Heading { text, .. } => without_emphasis(text),
         Block::Table(table) => {
             without_emphasis(table.rows.into_iter().flatten().flatten().collect())
         }
-        Block::Quote(blocks) => leaves_of_blocks(blocks),
-        Block::List(items) => {
-            leaves_of_blocks(items.into_iter().flat_map(|item| item.blocks).collect())
-        }
+        Block::Quote(blocks) => leaves(blocks),
+        Block::List(items) => leaves(items.into_iter().flat_map(|item| item.blocks).collect()),
         Block::Code { .. } => Vec::new(),
     });
     leaves.collect()

@@ -10,6 +10,9 @@ mod alert_labels;
 mod blocks;
 pub mod compose;
 mod extract;
+#[cfg(test)]
+mod fence_tests;
+mod forwarded;
 pub mod full_names;
 mod inline;
 mod links;

@@ -22,6 +22,14 @@ const UNSPACED_SCRIPTS: [Script; 8] = [
     Script::Myanmar,
 ];
 
+/// Hebrew and Arabic attach words such as "and", "that", "to" and "the" to the next word. A prefix has at most one of each
+/// list, in this order.
+const HEBREW_PREFIXES: &[&[&str]] = &[&["ו"], &["כש", "ש"], &["ב", "ל", "כ", "מ"], &["ה"]];
+const ARABIC_PREFIXES: &[&[&str]] = &[&["و", "ف"], &["لل", "ب", "ك", "ل"], &["ال"]];
+
+/// This stroke lengthens an Arabic letter, as writers do with a prefix before a foreign word.
+const TATWEEL: char = '\u{640}';
+
 /// Returns the byte ranges of a text that mention `name`, including the `@`. The text must not contain code or links,
 /// because a name inside them is not a mention.
 pub fn mentions_in(text: &str, name: &str) -> Vec<Range<usize>> {
@@ -73,15 +81,48 @@ pub(super) fn fold_case(c: char) -> impl Iterator<Item = char> {
     plain.to_lowercase()
 }
 
-/// Returns whether a name at this place begins a word. `before` yields the characters before it, the nearest first, and
+/// Returns whether a mention can begin at this place. `before` yields the characters before it, the nearest first, and
 /// `signed` is true if the name is prefixed with `@`.
 pub fn is_mention_start(
     before: impl Iterator<Item = char> + Clone,
     signed: bool,
     first: char,
 ) -> bool {
+    let before = before.take(CONTEXT_CHARS_MAX);
+    if is_word_start(before.clone(), signed, first) {
+        return true;
+    }
+    let has_sign = signed || first == '@';
+    has_sign && skip_prefix(before).is_some_and(|before| is_word_start(before, true, first))
+}
+
+/// If the nearest characters are a Hebrew or Arabic prefix, with or without a hyphen, returns those before it.
+fn skip_prefix(
+    before: impl Iterator<Item = char> + Clone,
+) -> Option<impl Iterator<Item = char> + Clone> {
+    let mut before = before.peekable();
+    before.next_if_eq(&'-');
+    let mut word = String::new();
+    while let Some(c) = before.next_if(|c| !c.is_ascii() && is_letter(*c)) {
+        if c != TATWEEL && !is_combining_mark(c) {
+            word.insert(0, c);
+        }
+    }
+    let consists_of = |prefixes: &[&[&str]]| {
+        let rest = prefixes.iter().fold(word.as_str(), |rest, choices| {
+            let stripped = choices.iter().find_map(|prefix| rest.strip_prefix(prefix));
+            stripped.unwrap_or(rest)
+        });
+        rest.is_empty()
+    };
+    let is_prefix =
+        !word.is_empty() && (consists_of(HEBREW_PREFIXES) || consists_of(ARABIC_PREFIXES));
+    is_prefix.then_some(before)
+}
+
+fn is_word_start(before: impl Iterator<Item = char> + Clone, signed: bool, first: char) -> bool {
     // Skip underscores, which may mark italics. The character before them decides whether a word begins here.
-    let mut before = before.take(CONTEXT_CHARS_MAX).skip_while(|c| *c == '_');
+    let mut before = before.skip_while(|c| *c == '_');
     match before.clone().next() {
         None => true,
         Some('#' | '@' | '\\' | '.' | '-') => false,

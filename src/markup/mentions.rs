@@ -15,6 +15,10 @@ const ROOM_WORDS: [&str; 4] = ["room", "channel", "all", "everyone"];
 /// With an `@`, this word mentions the people who are online in the room.
 const HERE_WORD: &str = "here";
 
+/// After a name at the start of a line, these signs address the person: the colons and commas of Latin, Chinese, Japanese
+/// and Arabic keyboards.
+const ADDRESS_SIGNS: [char; 6] = [':', ',', '：', '，', '、', '،'];
+
 /// The ways in which a text mentions one person.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Mentions {
@@ -50,7 +54,7 @@ impl Mentions {
             let is_addressed = |name: &String| {
                 mentions_in(&prose, name).into_iter().any(|at| {
                     let begins_line = at.start == 0 || prose[..at.start].ends_with('\n');
-                    begins_line && prose[at.end..].starts_with([':', ','])
+                    begins_line && prose[at.end..].starts_with(ADDRESS_SIGNS)
                 })
             };
             mentions.word =
@@ -142,6 +146,9 @@ mod tests {
     struct Cases {
         calls: Vec<(String, String)>,
         not: Vec<(String, String)>,
+        /// These mention a person even if their name alone does not.
+        addresses: Vec<(String, String)>,
+        not_addresses: Vec<(String, String)>,
         /// A text, and whom it mentions: `room`, `here`, `both` or `nobody`.
         groups: Vec<(String, String)>,
     }
@@ -162,6 +169,17 @@ mod tests {
                     expected && text.contains('@'),
                     "{text}"
                 );
+            }
+        }
+    }
+
+    #[test]
+    fn people_are_addressed_as_the_table_says() {
+        let cases = cases();
+        for (table, expected) in [(cases.addresses, true), (cases.not_addresses, false)] {
+            for (name, text) in table {
+                let mentions = Mentions::of_person(&text, &[name], &[], false);
+                assert_eq!(mentions.word, expected, "{text}");
             }
         }
     }

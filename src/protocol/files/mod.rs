@@ -34,10 +34,13 @@ pub const WEB_URL_HEADER: &str = "chat-page";
 /// A bridge sets this header if nobody can eavesdrop between it and its client.
 pub const SECURE_HEADER: &str = "chat-secure";
 
+/// A forwarded message begins with this, its author's name and a colon. By that line, readers know that it mentions nobody.
+pub const FORWARDED_PREFIX: &str = "Forwarded from ";
+
 /// Returns the text with which a message is forwarded, without its files. It does not name the room, which may be private.
 pub fn forwarded_text(author: &str, words: &str) -> String {
     let quoted = words.trim_end().lines().map(|line| format!("\n> {line}"));
-    format!("Forwarded from {author}:{}", quoted.collect::<String>())
+    format!("{FORWARDED_PREFIX}{author}:{}", quoted.collect::<String>())
 }
 
 /// The first line of a connection for files. After the node's answer, both sides speak HTTP.

@@ -2,6 +2,7 @@
 
 pub mod cutting;
 pub mod dates;
+mod fences;
 pub mod invisible;
 pub mod message_link;
 pub mod outgoing_text;

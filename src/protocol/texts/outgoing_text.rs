@@ -2,18 +2,11 @@
 //! long for one message is split into several messages, each of which is valid Markdown by itself.
 //! `tests/cases/long-texts.json` has the cases of splitting, which the web app follows too.
 
+pub use super::fences::close_fences;
+use super::fences::{OpeningFence, TICKS_MIN, ticks_at_end};
 use crate::limits::TEXT_CHARS_MAX;
 use crate::printed::printed;
 use crate::text::Text;
-
-/// Fewest backticks that begin and end a code block.
-const TICKS_MIN: usize = 3;
-
-/// Greatest indentation of a fence (the backticks that begin or end a code block), in spaces.
-const FENCE_INDENT_MAX: usize = 8;
-
-/// Greatest length of the language name after the backticks of a code block, in characters.
-const LANGUAGE_CHARS_MAX: usize = 24;
 
 /// Returns Markdown that shows a program's output as a terminal would, in a code block. A single line without Markdown
 /// syntax stays as it is, so that `@ann` in it still mentions ann.
@@ -46,13 +39,14 @@ fn has_aligned_columns(line: &str) -> bool {
     line.contains('\t') || line.starts_with(' ') || gaps.any(|(at, _)| !ends_sentence(&line[..at]))
 }
 
-/// Returns whether the line may begin a heading, a quote or a list item, or with a backslash that escapes a
-/// block.
+/// Returns whether the line may begin a heading, a quote, a code block or a list item, or with a backslash that
+/// escapes a block.
 fn begins_block(line: &str) -> bool {
     let behind_number = line.trim_start_matches(|c: char| c.is_ascii_digit());
     let behind_hashes = line.trim_start_matches('#');
     let unescaped = line.trim_start_matches('\\');
     unescaped.starts_with('>')
+        || line.starts_with("```")
         || (behind_hashes.len() < line.len() && behind_hashes.starts_with(' '))
         || (line.starts_with('\\') && line.contains(['#', '|']))
         || unescaped.starts_with("- ")
@@ -109,9 +103,14 @@ pub fn code(text: &str) -> Option<&str> {
     (last == fence.closing() && fence.quotes.is_empty() && !ends_before).then_some(code)
 }
 
+/// Returns the messages with which a text is sent: its open code blocks are closed, and it is split if it is too long.
+pub fn messages(text: &str) -> Vec<Text> {
+    split_into_messages(&close_fences(text))
+}
+
 /// Converts a text to one message or, if it is too long, to several that are split at line ends. A code block that
 /// spans a split is closed in one message and reopened in the next. A text without visible characters gives no message.
-pub fn messages(text: &str) -> Vec<Text> {
+pub fn split_into_messages(text: &str) -> Vec<Text> {
     let text = text.trim_end();
     if text.chars().count() <= TEXT_CHARS_MAX {
         return Text::parse(text).into_iter().collect();
@@ -124,7 +123,7 @@ pub fn messages(text: &str) -> Vec<Text> {
     let mut at = 0;
     while at < lines.len() {
         if let Some(fence) = OpeningFence::parse(lines[at]).filter(|fence| fence.ticks < unclosed) {
-            if let Some(length) = fence.block_length(&lines[at + 1..]) {
+            if let (length, true) = fence.extent(&lines[at + 1..]) {
                 parts.push_code(&fence, &lines[at..=at + length]);
                 at += length + 1;
                 continue;
@@ -135,64 +134,6 @@ pub fn messages(text: &str) -> Vec<Text> {
         at += 1;
     }
     parts.into_messages()
-}
-
-/// The line that begins a code block, parsed by the same rules as in the clients.
-struct OpeningFence<'a> {
-    /// The leading `>` marks, if the code block is inside a block quote.
-    quotes: &'a str,
-    indent: &'a str,
-    ticks: usize,
-    /// The text after the backticks: the name of a language, or code that begins on the same line.
-    info: &'a str,
-}
-
-impl<'a> OpeningFence<'a> {
-    fn parse(line: &'a str) -> Option<OpeningFence<'a>> {
-        let mut inner = line;
-        while let Some(quoted) = inner.trim_start_matches(' ').strip_prefix("> ") {
-            inner = quoted;
-        }
-        let quotes = &line[..line.len() - inner.len()];
-        let marks = inner.trim_start_matches(' ');
-        let info = marks.trim_start_matches('`');
-        let indent = inner.len() - marks.len();
-        let ticks = marks.len() - info.len();
-        let is_fence = indent <= FENCE_INDENT_MAX && ticks >= TICKS_MIN && !info.contains('`');
-        is_fence.then_some(OpeningFence {
-            quotes,
-            indent: &inner[..indent],
-            ticks,
-            info,
-        })
-    }
-
-    /// Returns the number of lines up to and including the closing fence, or `None` if the code block is never closed.
-    /// The closing fence may be at the end of the last line of code.
-    fn block_length(&self, lines: &[&str]) -> Option<usize> {
-        let quoted = lines
-            .iter()
-            .take_while(|line| line.starts_with(self.quotes.trim_end()));
-        let mut ends = quoted.map(|line| ticks_at_end(line) >= self.ticks);
-        ends.position(|ends| ends).map(|at| at + 1)
-    }
-
-    fn closing(&self) -> String {
-        format!("{}{}{}", self.quotes, self.indent, "`".repeat(self.ticks))
-    }
-
-    /// Returns the opening fence that reopens a split code block in the next message.
-    fn opening(&self) -> String {
-        let language = self.info.trim();
-        let of_language = |c: char| c.is_ascii_alphanumeric() || "_+#.-".contains(c);
-        let is_language = language.len() <= LANGUAGE_CHARS_MAX && language.chars().all(of_language);
-        self.closing() + if is_language { language } else { "" }
-    }
-}
-
-fn ticks_at_end(line: &str) -> usize {
-    let line = line.trim_end();
-    line.len() - line.trim_end_matches('`').len()
 }
 
 /// Collects lines into messages of at most [`TEXT_CHARS_MAX`] characters.
@@ -337,6 +278,7 @@ mod tests {
     #[test]
     fn the_code_fence_is_longer_than_any_fence_in_the_output() {
         assert_eq!(verbatim("```sh\nls\n```\n"), "````\n```sh\nls\n```\n````");
+        assert_eq!(verbatim("```a b"), "````\n```a b\n````");
     }
 
     #[test]

@@ -2,7 +2,7 @@
  * Finds mentions of a name in a text: whole words, with or without an `@`. The terminal client follows the same rule
  * (`mention_match.rs`).
  */
-import { firstChar, isLetter, isSameScript, isUnspaced, lastChar } from "./letters";
+import { firstChar, isLetter, isSameScript, isUnspaced, lastChar, LETTER } from "./letters";
 
 /**
  * How many characters before and after a name to examine. This limit keeps the running time linear in the text's
@@ -12,6 +12,15 @@ const CONTEXT_CHARS = 64;
 
 /** Matches the part of a path or URL that precedes a name. */
 const PATH_START = /[^\s()[\]{}<>"'`,;!?*|=]*$/;
+
+/**
+ * Hebrew and Arabic attach words such as "and", "that", "to" and "the" to the next word. Matches such a prefix, without its
+ * vowel marks.
+ */
+const PREFIX = /^(?:ו?(?:כ?ש)?[בלכמ]?ה?|[وف]?(?:لل|[بكل])?(?:ال)?)$/;
+
+/** Matches the last word of a text, as far as it is not ASCII, and a hyphen behind it. */
+const LAST_WORD = new RegExp(`((?:(?!\\w)${LETTER})+)-?$`, "u");
 
 /**
  * Returns the ranges that mention the name, including the `@`. Names inside code spans, code blocks and links are not
@@ -43,10 +52,25 @@ export function findMentionsOf(names: string[], text: string): { from: number; t
   });
 }
 
-/** Returns whether a name at this position begins a word. */
+/** Returns whether a name at this position begins a word, or follows a Hebrew or Arabic prefix that does. */
 export function isWordStart(text: string, from: number, hasAtSign: boolean, name: string): boolean {
+  const head = text.slice(Math.max(0, from - CONTEXT_CHARS), from);
+  return (
+    endsAtWordStart(head, hasAtSign, name) || ((hasAtSign || name.startsWith("@")) && endsWithPrefix(head))
+  );
+}
+
+/** Returns whether the text ends with a Hebrew or Arabic prefix, after which an `@` can begin a mention. */
+export function endsWithPrefix(text: string): boolean {
+  const word = LAST_WORD.exec(text);
+  // U+0640 is a stroke that lengthens an Arabic letter, as writers do with a prefix before a foreign word.
+  const letters = word?.[1]?.replace(/[\p{M}\u0640]/gu, "");
+  return !!letters && PREFIX.test(letters) && endsAtWordStart(text.slice(0, word?.index), true, "");
+}
+
+function endsAtWordStart(text: string, hasAtSign: boolean, name: string): boolean {
   // Skips underscores before the name, because they may be Markdown marks for italics, as in `_ann_`.
-  const head = text.slice(Math.max(0, from - CONTEXT_CHARS), from).replace(/_+$/, "");
+  const head = text.replace(/_+$/, "");
   const before = lastChar(head);
   if (before === "") return true;
   if (/[#@\\.-]/.test(before)) return false;
@@ -84,7 +108,7 @@ export function mentionedName(run: string): string {
   return end < 0 ? run : chars.slice(0, end).join("");
 }
 
-/** Returns whether the name in this range begins a line, and a colon or a comma follows it. */
+/** Returns whether the name in this range begins a line, and a colon or a comma of any keyboard follows it. */
 export function isAddress(text: string, { from, to }: { from: number; to: number }): boolean {
-  return (from === 0 || text[from - 1] === "\n") && /[:,]/.test(text[to] ?? "");
+  return (from === 0 || text[from - 1] === "\n") && /[:,：，、،]/.test(text[to] ?? "");
 }

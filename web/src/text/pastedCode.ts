@@ -1,4 +1,5 @@
 /** Recognizes program output and code in pasted text, and puts it into a code block. */
+import { openBlocks } from "./fences";
 
 /** A pasted text counts as code only if it has at least this many lines that are not blank. */
 const LINES_MIN = 2;
@@ -39,9 +40,6 @@ export function fenceFor(text: string): string {
 
 /** Returns whether the index `at` lies inside a code block, that is, after an opening fence that is not closed yet. */
 export function isInCodeBlock(text: string, at: number): boolean {
-  let fence = "";
-  for (const line of text.slice(0, at).split("\n"))
-    if (fence === "") fence = /^\s*(`{3,})[^`]*$/.exec(line)?.[1] ?? "";
-    else if (line.trimEnd().endsWith(fence)) fence = "";
-  return fence !== "";
+  const lines = text.slice(0, at).split("\n");
+  return openBlocks(lines).at(-1)?.end === lines.length;
 }

@@ -1,5 +1,6 @@
 /** Converts Markdown to plain text for one-line excerpts, and provides the whole-word matcher for mentions. */
 import { findMentions, isAddress } from "./findMentions";
+import { withoutForwarded } from "./forwarded";
 import { sanitizeText } from "./sanitize";
 import type { Inline } from "./inlineMarkdown";
 import { parseMarkdown, type Block, type ListItem } from "./markdown";
@@ -50,13 +51,17 @@ export function countLines(block: Block): number {
   return blockText(block).split("\n").length;
 }
 
-/** Returns the parts of a text that can mention somebody: those that are neither code nor links. */
-export function mentionableTexts(nodes: (Block | Inline)[]): string[] {
+/** Returns the parts of a text that can mention somebody: all but code, links and forwarded messages. */
+export function mentionableTexts(blocks: Block[]): string[] {
+  return proseOf(withoutForwarded(blocks));
+}
+
+function proseOf(nodes: (Block | Inline)[]): string[] {
   return nodes.flatMap((node) => {
-    if (node.kind === "list") return node.items.flatMap((item) => mentionableTexts(item.children));
-    if (node.kind === "table") return mentionableTexts(node.rows.flat(2));
+    if (node.kind === "list") return node.items.flatMap((item) => proseOf(item.children));
+    if (node.kind === "table") return proseOf(node.rows.flat(2));
     if (node.kind === "code" || node.kind === "link") return [];
-    return "children" in node ? mentionableTexts(node.children) : [node.text];
+    return "children" in node ? proseOf(node.children) : [node.text];
   });
 }
 

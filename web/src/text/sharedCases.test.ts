@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { findMentions, mentionedName } from "./findMentions";
 import type { Inline } from "./inlineMarkdown";
 import { parseMarkdown, type Block } from "./markdown";
-import { mentionsName } from "./plainText";
+import { addressesName, mentionsName } from "./plainText";
 import { findTrigger } from "./trigger";
 import { notifiesUser } from "../machine/attention/mentions";
 import { initialState } from "../machine/model/state";
@@ -75,10 +75,15 @@ describe("links in a text", () => {
 });
 
 describe("mentions", () => {
-  const { calls, not, names, groups } =
-    loadCases<Record<"groups" | "calls" | "not" | "names", [string, string][]>>("mentions");
+  type Table = "groups" | "calls" | "not" | "addresses" | "not_addresses" | "names";
+  const { calls, not, addresses, not_addresses, names, groups } =
+    loadCases<Record<Table, [string, string][]>>("mentions");
   test.each(calls)("%s is mentioned in %j", (name, text) => expect(mentionsName(text, name)).toBe(true));
   test.each(not)("%s is not mentioned in %j", (name, text) => expect(mentionsName(text, name)).toBe(false));
+  test.each(addresses)("%s is addressed in %j", (name, text) => expect(addressesName(text, name)).toBe(true));
+  test.each(not_addresses)("%s is not addressed in %j", (name, text) =>
+    expect(addressesName(text, name)).toBe(false),
+  );
   test.each(groups)("%j mentions %s", (text, mentioned) =>
     expect(notifiesUser(initialState(), text)).toBe(mentioned !== "nobody"),
   );
@@ -92,4 +97,10 @@ test("Markdown, mentions and completion recognize every valid name", () => {
     expect(findMentions(`hi @${name}!`, name)).toEqual([{ from: 3, to: 4 + name.length }]);
     expect(findTrigger(`hi @${name}`, 4 + name.length)).toMatchObject({ kind: "mention", query: name });
   }
+});
+
+test("a name is completed after a Hebrew or Arabic prefix, but not in a mail address", () => {
+  expect(findTrigger("תודה ל-@an", 10)).toEqual({ kind: "mention", query: "an", from: 7 });
+  expect(findTrigger("و@an", 4)).toEqual({ kind: "mention", query: "an", from: 1 });
+  expect(findTrigger("דואר@an", 7)).toBeNull();
 });

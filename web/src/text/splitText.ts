@@ -3,79 +3,24 @@
  * terminal client follows the same rules, in the function `messages` in `src/protocol/texts/outgoing_text.rs`.
  */
 import { countScalars } from "./countScalars";
-
-/** Fewest backticks that begin and end a code block. */
-const TICKS_MIN = 3;
-
-/** Greatest indentation of a fence (the backticks that begin or end a code block), in spaces. */
-const FENCE_INDENT_MAX = 8;
-
-/** The name of a language after the backticks of a code block. Any other text there is the first line of code. */
-const LANGUAGE = /^[\w+#.-]{0,24}$/;
+import { closeFences, codeBlockAt, type CodeBlock } from "./fences";
 
 /**
  * Splits a text at line ends into messages of at most `charsMax` Unicode characters. If a code block does not fit into
- * one message, it is closed at the end of that message and reopened in the next.
+ * one message, it is closed at the end of that message and reopened in the next. Open code blocks are closed first.
  */
 export function splitText(text: string, charsMax: number): string[] {
-  const trimmed = text.trimEnd();
+  const trimmed = closeFences(text).trimEnd();
   if (countScalars(trimmed) <= charsMax) return trimmed === "" ? [] : [trimmed];
   const lines = trimmed.split("\n");
   const splitter = new MessageSplitter(charsMax);
-  // The length of the shortest opening fence that turned out to have no closing fence. A later fence with at least as
-  // many backticks cannot have one either, so the loop does not search for it.
-  let unclosed = Infinity;
-  for (let at = 0; at < lines.length; at++) {
-    const fence = parseFence(lines[at] ?? "");
-    if (fence && fence.ticks < unclosed) {
-      const end = findEnd(fence, lines, at + 1);
-      if (end !== null) {
-        splitter.addCode(fence, lines.slice(at, end + 1));
-        at = end;
-        continue;
-      }
-      unclosed = fence.ticks;
-    }
-    splitter.addLine(lines[at] ?? "");
+  for (let at = 0; at < lines.length;) {
+    const block = codeBlockAt(lines, at);
+    if (block?.isClosed) splitter.addCode(block, lines.slice(at, block.end));
+    else splitter.addLine(lines[at] ?? "");
+    at = block?.end ?? at + 1;
   }
   return splitter.finish();
-}
-
-/** The line that begins a code block, parsed by the same rules as in `markdown.ts`. */
-interface Fence {
-  /** The `>` prefix of the block's lines, if the block is inside a Markdown quote. */
-  quotes: string;
-  ticks: number;
-  /** The opening and closing fence lines, which are repeated in each message when the block is split. */
-  opening: string;
-  closing: string;
-}
-
-function parseFence(line: string): Fence | null {
-  const [, quotes = "", indent = "", marks = "", info = ""] = /^((?: *> )*)( *)(`*)([^]*)$/.exec(line) ?? [];
-  if (indent.length > FENCE_INDENT_MAX || marks.length < TICKS_MIN || info.includes("`")) return null;
-  const closing = quotes + indent + marks;
-  const language = info.trim();
-  return {
-    quotes,
-    ticks: marks.length,
-    closing,
-    opening: closing + (LANGUAGE.test(language) ? language : ""),
-  };
-}
-
-/**
- * Returns the index of the line that ends the code block, or null if the block has no end. The backticks at the end may
- * stand on the last line of code.
- */
-function findEnd({ quotes, ticks }: Fence, lines: string[], from: number): number | null {
-  for (let at = from; lines[at]?.startsWith(quotes.trimEnd()); at++)
-    if (trailingTicks(lines[at] ?? "") >= ticks) return at;
-  return null;
-}
-
-function trailingTicks(line: string): number {
-  return /`*$/.exec(line.trimEnd())?.[0].length ?? 0;
 }
 
 /** Collects lines into messages. */
@@ -96,7 +41,8 @@ class MessageSplitter {
   }
 
   /** Adds a code block. `block` contains all its lines, with the fences. */
-  addCode({ quotes, opening, closing }: Fence, block: string[]): void {
+  addCode({ quotes, language, closing }: CodeBlock, block: string[]): void {
+    const opening = closing + (language ?? "");
     const first = block[0] ?? "";
     const frame = countScalars(opening) + countScalars(closing) + 2;
     // Treats the block as ordinary text if its fence lines would take more than half of a message.

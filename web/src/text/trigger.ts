@@ -1,4 +1,5 @@
 /** Finds an unfinished command, mention, emoji name or room name before the caret, for which the composer offers completions. */
+import { endsWithPrefix } from "./findMentions";
 
 export interface Trigger {
   kind: "command" | "mention" | "emoji" | "room" | "private_room";
@@ -24,7 +25,10 @@ const FULL_NAME_PATTERN = /(?:^|[\s([{"'*_>])([@＠])((?:[\p{L}\p{M}.'’-]+ ){1
 export function findTrigger(text: string, caret: number): Trigger | null {
   if (caret === text.length && /^\/[a-z]*$/i.test(text))
     return { kind: "command", query: text.slice(1), from: 0 };
-  const before = text.slice(Math.max(0, caret - BEFORE_CHARS), caret);
+  // A Hebrew or Arabic prefix before an `@` counts like a space.
+  const before = text
+    .slice(Math.max(0, caret - BEFORE_CHARS), caret)
+    .replace(/@/g, (sign, at: number, all: string) => (endsWithPrefix(all.slice(0, at)) ? " @" : sign));
   const match = TRIGGER_PATTERN.exec(before) ?? FULL_NAME_PATTERN.exec(before);
   if (!match) return null;
   const triggerChar = (match[1] ?? match[3]) as keyof typeof KINDS;
