@@ -38,6 +38,7 @@ test("reading goes on where it stopped, a jump reads one message, and a mark out
   await page.locator(`[data-new-line] + [data-message-id="${first.id}"]`).waitFor();
 
   await page.getByRole("button", { name: /new messages$/ }).click();
+  await page.getByRole("button", { name: "Mark as read" }).click();
   await until("all is read", async () => (await counts()).count === 0);
   await from_menu(page, "item 89.", "Mark as unread");
   await page.getByRole("button", { name: "1 new message" }).waitFor();
@@ -45,6 +46,50 @@ test("reading goes on where it stopped, a jump reads one message, and a mark out
   await page.getByRole("button", { name: "1 new message" }).waitFor();
   assert.equal((await counts()).count, 1);
 });
+
+for (const place of ["room", "thread"])
+  test(`sending in a ${place} reads nothing unseen, and a key and a button lead back`, async ({ browser, on_end }) => {
+    const team = await empty_team(browser, on_end);
+    const maya = await team.member("maya", "lobby", "dev");
+    const ivo = await team.member("ivo", "dev");
+    const in_thread = place === "thread";
+    const question = await maya.send("why?", { room: "dev" });
+    const page = await team.sign_in("maya");
+    for (let n = 0; n < 120; n++) await ivo.send(`item ${n}.`, in_thread ? { reply_to: question.id } : {});
+    const unread = async () => {
+      if (in_thread) {
+        const state = await maya.ask({ type: "thread_state", id: question.id });
+        return { count: state.unread, id: state.first_unread };
+      }
+      const [room] = (await maya.ask({ type: "unread", room: "dev" })).rooms;
+      return { count: room.count, id: room.first?.id };
+    };
+    const view = in_thread ? page.getByRole("complementary", { name: "Thread" }) : page.getByRole("main");
+    const open = async () => {
+      await room_link(page, "dev").click();
+      if (in_thread) await page.getByRole("button", { name: /120 replies/ }).click();
+    };
+    const send = async (text) => {
+      await view.getByRole("textbox").or(view.getByRole("combobox")).pressSequentially(`${text}\n`);
+      await expect(view.locator("article[data-status=sent]", { hasText: text })).toBeInViewport();
+    };
+    const reads_on = async (action) => {
+      const before = await unread();
+      assert.ok(before.count > 20, `${before.count} are unread`);
+      await action();
+      await expect(view.locator(`article[data-message-id="${before.id}"]`)).toBeInViewport();
+      await until("one more screen is read", async () => (await unread()).count < before.count);
+    };
+
+    await reads_on(open);
+    await send("on it");
+    await view.getByTitle(/^Back to the unread/).waitFor();
+    await reads_on(() => page.keyboard.press("Alt+u"));
+    await send("still on it");
+    await reads_on(() => view.getByTitle(/^Back to the unread/).click());
+    await room_link(page, "lobby").click();
+    await reads_on(open);
+  });
 
 test("search finds a room that the user has left, and a saved message has its reminder", async ({ browser, on_end }) => {
   const team = await empty_team(browser, on_end);

@@ -133,6 +133,7 @@ test("new messages, edits and resizing do not move the reader's position", async
   await page.getByRole("button", { name: /^4\d new messages/ }).click();
   await page.locator(`article[data-message-id="m2069"]`).waitFor();
   await expect.poll(end, "jumped to the newest").toBeLessThanOrEqual(1);
+  await page.getByRole("button", { name: "Mark as read" }).click();
   await expect(page.locator(`article[data-message-id="m2069"]`)).toBeFocused();
 });
 

@@ -33,6 +33,7 @@ test("a mention stays marked until the user has read the room, and a muted room 
   await page.reload();
   await expect(page).toHaveTitle(/^\(1\) marks/);
   await page.getByRole("button", { name: /\d new messages/ }).click();
+  await page.getByRole("button", { name: "Mark as read" }).click();
   await expect(page).toHaveTitle(/^marks/);
   await expect(icon(page)).toHaveAttribute("href", /favicon\.svg$/);
 

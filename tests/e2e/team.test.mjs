@@ -38,6 +38,7 @@ test("a room opens at its first unread message, and all devices agree on what is
   await room_link(phone, "dev @1 mention of you").waitFor();
   // The number falls as soon as the messages on the screen count as read.
   await laptop.getByRole("button", { name: /\d+ new messages/ }).click();
+  await laptop.getByRole("button", { name: "Mark as read" }).click();
   await room_link(phone, /^dev$/).waitFor();
 
   await message_menu(laptop, "news 79.", "Mark as unread");

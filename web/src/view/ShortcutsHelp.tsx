@@ -13,6 +13,7 @@ const SHORTCUTS: { title: string; keys: [string[], string][] }[] = [
       [["Alt", "↑"], "the room above"],
       [["Alt", "↓"], "the room below"],
       [["Alt", "Shift", "↑ ↓"], "the unread room above or below"],
+      [["Alt", "U"], "the first unread message here; on a Mac, add Shift"],
       [["Alt", "Shift", "N"], "the next unread room, mentions first"],
       [["Alt", "Shift", "M"], "mentions and replies"],
       [["Alt", "Shift", "T"], "the threads that you follow"],

@@ -3,7 +3,7 @@ import { onCleanup, onMount } from "solid-js";
 import { stepRoom } from "../machine/rooms/rooms";
 import type { Overlay } from "../machine/model/state";
 import { setOverlay, setPanel } from "../machine/panels/ui";
-import { openNextUnread } from "../machine/threads/nextUnread";
+import { openNextUnread, goToFirstUnread } from "../machine/threads/nextUnread";
 import type { ViewContext } from "./context";
 import { markAsRead } from "../machine/rooms/catchingUp";
 import { useStrayTyping } from "./strayTyping";
@@ -49,6 +49,7 @@ export function listenForKeys(chat: ViewContext): void {
     else if (!isUnderDialog() && event.altKey && event.shiftKey && event.code === "KeyT")
       run(setPanel, state.panel === "threads" ? "none" : "threads");
     else if (!isUnderDialog() && event.altKey && event.shiftKey && event.code === "KeyN") run(openNextUnread);
+    else if (!isUnderDialog() && isAltU(event)) run(goToFirstUnread);
     else if (!isUnderDialog() && event.shiftKey && key === "escape") run(markAsRead);
     else if (direction !== 0 && event.altKey && !event.ctrlKey && !event.metaKey && !isUnderDialog())
       run(stepRoom, direction, event.shiftKey);
@@ -67,4 +68,9 @@ export function listenForKeys(chat: ViewContext): void {
     document.addEventListener("keydown", onKeyDown, true);
     onCleanup(() => document.removeEventListener("keydown", onKeyDown, true));
   });
+}
+
+/** On a Mac, Option+U begins an umlaut, so there the shortcut needs Shift too. AltGr comes with Ctrl on Windows. */
+function isAltU({ altKey, ctrlKey, code, key }: KeyboardEvent): boolean {
+  return altKey && !ctrlKey && code === "KeyU" && key !== "Dead";
 }

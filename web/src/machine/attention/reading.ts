@@ -1,24 +1,72 @@
-/** Remembers how far the user has read a room whose end they have not reached, and that a room is marked as unread. */
+/**
+ * Only what was on the screen is read, in rooms and in threads. Scrolling reads the messages that it passes. Every other
+ * move, such as sending or going to the end, is a jump: nothing more is read until the first unread message is in view.
+ */
 import { findMessage } from "../model/mergeMessages";
-import { currentRoom, isWatched, type Room } from "../model/state";
-import type { UpdateContext } from "../model/updateContext";
+import { isHeld, setJumped } from "../model/readState";
+import { currentRoom, isWatched, type Room, type State } from "../model/state";
+import { isSentMessage } from "../model/timeline";
+import { hasPendingRequest, type UpdateContext } from "../model/updateContext";
+import { isFolded } from "../threads/folding";
 import { saveList } from "./mentions";
-import { markRead } from "./unread";
-import { isHeld, isOpening, setJumped } from "../model/readState";
+import { markRead, mayHaveUnread } from "./unread";
 
-/** Counts the messages of the current room as read up to `lastId`. `firstId` and `lastId` are on the screen. */
-export function onMessagesSeen(context: UpdateContext, firstId: string, lastId: string): void {
+/** The first and the last message on the screen. */
+export type Screen = [firstId: string, lastId: string];
+
+/** Counts the messages of the current room as read up to the last one on the screen. */
+export function onMessagesSeen(context: UpdateContext, ...screen: Screen): void {
   const { state } = context;
   const room = currentRoom(state);
-  const [first, last] = room ? [findMessage(room, firstId), findMessage(room, lastId)] : [];
-  if (!room || !first || !last || !isWatched(state) || state.isRoomCovered) return;
-  if (room.isCopy || isHeld(room) || isOpening(room) || room.reading.jumpTarget !== null) return;
-  const oldestTs = room.counting.countedFromTs ?? room.counting.arrivals[0]?.ts ?? Infinity;
-  if (room.unread === 0 || (first.ts <= oldestTs && oldestTs <= last.ts)) setJumped(room, false);
-  if (room.reading.mode === "jumped") return;
+  if (!room || state.isRoomCovered || awaitsNewest(state, room)) return;
+  const { counting, reading } = room;
+  if (reading.mode === "jumped" && room.unread === 0 && mayHaveUnread(state, room)) return;
+  const oldestTs = counting.countedFromTs ?? counting.arrivals[0]?.ts ?? Infinity;
+  const nextTs = findMessage(room, nextUnreadId(state, room) ?? "")?.ts ?? oldestTs;
+  const last = lastReadOnScreen(state, room, screen, room.unread > 0 ? nextTs : null);
+  if (!last) return;
   markRead(context, room);
-  if (room.unread > 0 && last.ts >= oldestTs && last.ts > (room.reading.readUpTo?.ts ?? 0))
-    room.reading.readUpTo = { id: last.id, ts: last.ts, isPending: true };
+  if (room.unread > 0 && last.ts >= oldestTs && last.ts > (reading.readUpTo?.ts ?? 0))
+    reading.readUpTo = { id: last.id, ts: last.ts, isPending: true };
+}
+
+/**
+ * Returns the message up to which a screen reads a room or a thread, if it reads anything. Ends a jump if the screen
+ * reaches the first unread message, whose time is `unreadFromTs`.
+ */
+export function lastReadOnScreen(
+  state: State,
+  place: Room,
+  screen: Screen,
+  unreadFromTs: number | null,
+): { id: string; ts: number } | undefined {
+  const { reading } = place;
+  const [first, last] = screen.map((id) => findMessage(place, id));
+  if (!first || !last || !isWatched(state) || place.isCopy || reading.jumpTarget !== null) return undefined;
+  // At the end, the first unread message may be a folded reply below the last row.
+  if (unreadFromTs === null || (first.ts <= unreadFromTs && (unreadFromTs <= last.ts || reading.following)))
+    setJumped(place, false);
+  return reading.mode === "reading" ? last : undefined;
+}
+
+/** Returns the message at which reading goes on in a room. The node's count may not know yet what was just read. */
+export function nextUnreadId(state: State, room: Room): string | undefined {
+  const { readUpTo } = room.reading;
+  const { countedFromTs, arrivals, oldestUnread } = room.counting;
+  const oldest = countedFromTs === null ? arrivals[0]?.id : (oldestUnread ?? undefined);
+  if (!readUpTo) return oldest;
+  if (!findMessage(room, readUpTo.id)) return (countedFromTs ?? 0) > readUpTo.ts ? oldest : readUpTo.id;
+  return room.timeline
+    .filter(isSentMessage)
+    .find((message) => message.ts > readUpTo.ts && !isFolded(state, room, message))?.id;
+}
+
+/** Returns whether the newest messages are about to replace those on the screen. */
+function awaitsNewest(state: State, room: Room): boolean {
+  return hasPendingRequest(
+    state,
+    (request) => request.kind === "history" && request.room === room.name && request.mode === "newest",
+  );
 }
 
 /** Reads the target of a jump alone. */

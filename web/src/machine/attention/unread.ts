@@ -24,7 +24,7 @@ import { hasPendingRequest, type UpdateContext } from "../model/updateContext";
 import { coversAll, coversMessage, merge } from "../model/versionVector";
 import { recountThreads } from "../model/attention";
 import { isSentMessage } from "../model/timeline";
-import { isHeld } from "../model/readState";
+import { isHeld, setJumped } from "../model/readState";
 
 /** So many of the newest messages are on nearly every screen. */
 export const ALWAYS_IN_VIEW = 3;
@@ -39,9 +39,14 @@ export function isReadingNewest({ state }: Pick<UpdateContext, "state">, room: R
     following &&
     !room.history.hasNewer &&
     room.phase === "open" &&
-    (mode === "reading" || (mode === "jumped" && room.unread === 0)) &&
+    (mode === "reading" || (mode === "jumped" && !mayHaveUnread(state, room))) &&
     !hasPendingRequest(state, (request) => request.kind === "around" && request.room === room.name)
   );
+}
+
+/** Returns whether a room has unread messages, or the web app has yet to learn that on a new connection. */
+export function mayHaveUnread(state: State, room: Room): boolean {
+  return room.unread > 0 || state.counts.awaitsFirst || room.history.catchUpPages !== null;
 }
 
 /** Returns whether the message timestamp `ts`, in microseconds, falls within the user's last absence. */
@@ -175,6 +180,8 @@ export function onWatchedChanged(
   state[key] = on;
   if (wasWatched && !isWatched(state)) state.absence.from = now;
   if (!wasWatched && isWatched(state)) state.absence.until = now;
+  // An open thread follows its replies out of view during an absence.
+  if (!wasWatched && state.thread) setJumped(state.thread, true);
   const room = currentRoom(state);
   if (!room) return;
   // Messages that came during the absence count until the user has scrolled past them.

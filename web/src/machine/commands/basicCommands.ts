@@ -45,7 +45,7 @@ export function sendAction(
   // The web app would render `*.log*` literally, as a file pattern, and not in italics. So texts like `.log` are
   // wrapped in underscores, which also mean italics.
   const mark = /\*|^[/.]|[/$]$/.test(argument) ? "_" : "*";
-  if (room.threadId === null) goToNewest(context, room);
+  goToNewest(context, room);
   const replyTo = room.threadId;
   const broadcast = room.draft.isBroadcast && { isBroadcast: true };
   addToOutbox(context, room.name, nonce, {

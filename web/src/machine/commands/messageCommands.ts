@@ -99,7 +99,7 @@ export const reply: RunCommand = (context, room, text, nonce) => {
   const message = commandTarget(context.state, room);
   if (!message || text === "")
     return warningNote(message ? "Add a text: /reply TEXT" : "There is no message to reply to.");
-  if (room.threadId === null) goToNewest(context, room);
+  goToNewest(context, room);
   const broadcast = room.draft.isBroadcast && { isBroadcast: true };
   addToOutbox(context, room.name, nonce, { kind: "send", text, replyTo: message.id, ...broadcast });
   if (foldsRepliesIn(context.state, room)) openThread(context, message.id);

@@ -23,7 +23,7 @@ export function urgent(context: UpdateContext, room: Room, text: string, nonce: 
   if (countScalars(text) > state.limits.text) return warningNote("Not sent: the text is too long.");
   const warning = takeReusedNameWarning(state, room.name);
   if (warning) return warning;
-  if (room.threadId === null) goToNewest(context, room);
+  goToNewest(context, room);
   const replyTo = room.draft.replyTo ?? room.threadId;
   addToOutbox(context, room.name, nonce, { kind: "send", text, replyTo, isUrgent: true });
   return null;

@@ -117,9 +117,9 @@ export function takeDraft(context: UpdateContext, room: Room): string | null {
   const replyTo = room.draft.replyTo ?? room.threadId;
   clearDraft(context, room);
   room.typingSentAt = 0;
-  // A reply from a thread leaves the reader's position in the room as it is.
-  if (room.threadId === null) goToNewest(context, room);
-  if (!isOpening(room)) room.reading.firstUnread = null;
+
+  goToNewest(context, room);
+  if (room.unread === 0 && !isOpening(room)) room.reading.firstUnread = null;
   return replyTo;
 }
 

@@ -17,7 +17,7 @@ import {
 import { showUnreadOrRead } from "./jumpInRoom";
 import { addToThreads, changeMessage, forgetThreads } from "./threadUpdates";
 import { unsentMessages } from "./outbox";
-import { markRead, countUnread } from "../attention/unread";
+import { markRead, countUnread, mayHaveUnread } from "../attention/unread";
 import { applyRefresh } from "./reloadMessages";
 import { findRoom, isDirect, recount, type PendingRequest, type Room } from "../model/state";
 import { Timeline } from "../model/timeline";
@@ -154,11 +154,17 @@ export function onHistoryChanged(context: UpdateContext): void {
   }
 }
 
+/** Jumps to the end of a room or a thread, as sending does. The messages that this skips stay unread. */
 export function goToNewest(context: UpdateContext, room: Room): void {
+  if (room.threadId !== null) {
+    room.reading.mode = "jumped";
+    room.reading.following = true;
+    return;
+  }
   room.reading.jumpedTo = null;
   // Writing in a room does not mark messages as read that the web app is still waiting for.
   if (isOpening(room) && room.unread > 0 && !findMessage(room, room.reading.firstUnread ?? "")) return;
-  room.reading.mode = "reading";
+  room.reading.mode = mayHaveUnread(context.state, room) ? "jumped" : "reading";
   room.reading.jumpTarget = null;
   dropRequests(context.state, (request) => request.kind === "around" && request.room === room.name);
   if (room.history.hasNewer) return requestNewest(context, room);

@@ -32,7 +32,7 @@ export interface Reading {
  * Only in the mode `reading` do the messages on the screen count as read.
  *
  * - `opening`: the user has just opened the room, and the web app has yet to show its first unread message.
- * - `jumped`: the user has jumped to a message, and has not seen the first unread one since.
+ * - `jumped`: the user has jumped to a message or to the end, and has not seen the first unread one since.
  * - `held`: the user has marked the room as unread.
  * - `opening_held`: such a room opens again, after a reload or on a new connection.
  */

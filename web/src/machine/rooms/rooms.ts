@@ -42,11 +42,14 @@ export function joinCurrentRoom(context: UpdateContext): void {
   if (!findRoom(state, state.current) && !state.roomStates.sought)
     state.current = state.rooms.find((room) => room.joined)?.name ?? DEFAULT_ROOM;
   const current = currentRoom(state);
-  // A user who has written here without a connection stays with that message.
+  if (!current) return;
+  // A user who has written here without a connection stays with that message, and so skips what they have missed.
   const hasWritten = state.outbox.some(({ room, problem }) => room === state.current && problem === null);
-  if (current && (current.phase !== "open" || (current.reading.following && !hasWritten)))
+  const hasSkipped = current.reading.mode === "jumped" && current.unread > 0;
+  if (current.phase !== "open" || (current.reading.following && !hasWritten && !hasSkipped))
     beginOpening(current);
-  if (current) joinRoom(context, current);
+  else if (hasWritten) setJumped(current, true);
+  joinRoom(context, current);
 }
 
 /** Shows an external member one of their rooms in place of the lobby, as soon as the web app knows one. */

@@ -6,13 +6,12 @@ import { countFollowedReply } from "../attention/unread";
 import { RETRY_WAIT_MS, TRANSIENT_ERRORS } from "../messages/outbox";
 import { RECENT_NOTIFICATIONS_MAX } from "../model/attention";
 import { IndexedList } from "../model/indexedList";
-import { currentRoom, findRoom, foldsRepliesIn, recount } from "../model/state";
+import { currentRoom, findRoom, foldsRepliesIn } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { requestWithToast } from "../people/accountRequests";
 import { openRoom } from "../rooms/rooms";
 import { openThread } from "./threads";
 import { coversAll, coversMessage } from "../model/versionVector";
-import { isHeld } from "../model/readState";
 
 /** Asks for the unread threads if they are out of date. A read marker that is about to go out would change the answer. */
 export function requestStaleThreads(context: UpdateContext): void {
@@ -114,20 +113,6 @@ export function requestThreadState(context: UpdateContext): void {
   const { thread, connection } = context.state;
   if (thread?.threadId && connection.phase === "up")
     context.request({ type: "thread_state", id: thread.threadId }, { kind: "other" });
-}
-
-/** Marks the replies of the open thread as read, up to the one with this id. */
-export function readThread(context: UpdateContext, id: string): void {
-  const { state } = context;
-  const room = currentRoom(state);
-  if (!room || state.thread?.isCopy || isHeld(room) || state.connection.phase !== "up") return;
-  const root = state.thread?.threadId;
-  if (root) room.threads.seen[root] = state.thread?.timeline.byId(id)?.ts ?? 0;
-  context.ask({ type: "read_thread", id }, (answer, context) => {
-    if (answer?.type === "thread_state") onThreadState(context, answer);
-    else if (root && !answer) delete room.threads.seen[root];
-  });
-  if (room.unread > 0) recount(state, room.name);
 }
 
 /** `id` is any message of the thread. */

@@ -1,4 +1,4 @@
-/** "Next unread": each call shows something that is unread, until nothing is left. */
+/** Leads to unread messages. Each "Next unread" shows something that is unread, until nothing is left. */
 
 import { jumpInRoom } from "../messages/jumpInRoom";
 import {
@@ -9,14 +9,15 @@ import {
   mentionCount,
   unreadCount,
   type Room,
+  type State,
 } from "../model/state";
-import { isSentMessage } from "../model/timeline";
-import type { UpdateContext } from "../model/updateContext";
+import { type UpdateContext, inCurrentRoom } from "../model/updateContext";
 import { nextUnreadRoom } from "../rooms/catchingUp";
 import { openRoom } from "../rooms/rooms";
-import { isFolded } from "./folding";
 import { openThreadIn } from "./following";
 import { isHeld, setJumped } from "../model/readState";
+import { nextUnreadId } from "../attention/reading";
+import { findMessage } from "../model/mergeMessages";
 
 /** The rest of the open thread comes first, and then mentions, followed threads, and the other rooms. */
 export function openNextUnread(context: UpdateContext): void {
@@ -26,8 +27,7 @@ export function openNextUnread(context: UpdateContext): void {
     const room = findRoom(state, name);
     return hasNode(state) && !isHeld(room) && (room?.threads.seen[id] ?? 0) < last;
   });
-  if (threads.some(({ id }) => id === state.thread?.threadId))
-    return context.addEffect({ type: "page_down", inThread: true });
+  if (threads.some(({ id }) => id === state.thread?.threadId)) return readOnInThread(context);
   const canBeShown = (room: Room) =>
     hasNode(state) || room.phase === "open" || state.offline.copy.rooms.has(room.name);
   const canBeRead = (room: Room) => !isHeld(room) && !room.isCopy && canBeShown(room);
@@ -42,20 +42,50 @@ export function openNextUnread(context: UpdateContext): void {
   else context.showToast(hasNode(state) ? "Nothing else is unread." : "The rest needs a connection.");
 }
 
+/** Returns to the unread messages of the open thread, or else to those of the current room, or to its "New" line. */
+export function goToFirstUnread(context: UpdateContext): void {
+  if (!jumpToUnreadReply(context.state)) inCurrentRoom(context, goToUnreadInRoom);
+}
+
+export function goToUnreadInRoom(context: UpdateContext, room: Room): void {
+  const { state } = context;
+  const id = (room.unread > 0 ? nextUnreadId(state, room) : null) ?? room.reading.firstUnread;
+  if (id === null) return context.showToast("Nothing is unread here.");
+  if (state.isRoomCovered) closePanel(state);
+  jumpToUnread(context, room, id);
+}
+
+/** Returns false if no thread with a loaded unread reply is open. */
+function jumpToUnreadReply({ thread, attention }: State): boolean {
+  const id = attention.unreadThreads.byId(thread?.threadId ?? "")?.first_unread;
+  if (!thread || id === undefined || !findMessage(thread, id)) return false;
+  Object.assign(thread.reading, { mode: "reading", following: false, jumpTarget: id });
+  return true;
+}
+
+function jumpToUnread(context: UpdateContext, room: Room, id: string): void {
+  jumpInRoom(context, room, id, true);
+  // The message may be longer than the screen, and would then not end the jump by being in view.
+  if (room.reading.jumpTarget === id) setJumped(room, false);
+}
+
+function readOnInThread(context: UpdateContext): void {
+  const { state } = context;
+  if (state.thread?.reading.mode === "jumped" && jumpToUnreadReply(state)) return;
+  context.addEffect({ type: "page_down", inThread: true });
+}
+
 function readOn(context: UpdateContext, room: Room): void {
   const { state } = context;
   if (state.isRoomCovered) closePanel(state);
   state.drawer = "none";
-  const { readUpTo } = room.reading;
-  const oldest =
-    room.counting.countedFromTs === null ? room.counting.arrivals[0]?.id : room.counting.oldestUnread;
-  const next = readUpTo
-    ? room.timeline.filter(isSentMessage).find((one) => one.ts > readUpTo.ts && !isFolded(state, room, one))
-        ?.id
-    : oldest;
+  const next = nextUnreadId(state, room);
   // A message can be longer than the screen.
-  if (!next || (next === room.reading.lastNextUnread && room.reading.mode !== "jumped"))
+  if (!next || (next === room.reading.lastNextUnread && room.reading.mode !== "jumped")) {
     context.addEffect({ type: "page_down", inThread: false });
-  else jumpInRoom(context, room, (room.reading.lastNextUnread = next), true);
-  setJumped(room, false);
+    setJumped(room, false);
+  } else {
+    room.reading.lastNextUnread = next;
+    jumpToUnread(context, room, next);
+  }
 }

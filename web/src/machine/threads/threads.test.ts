@@ -10,7 +10,8 @@ import { TestClient } from "../testClient";
 import { jumpToMessage } from "../rooms/jump";
 import { markAsUnread } from "../rooms/catchingUp";
 import { onScrolled } from "../attention/unread";
-import { readThread, requestThreadState } from "./following";
+import { requestThreadState } from "./following";
+import { readThread } from "./threadReading";
 
 const deletion = (id: string) =>
   ({ type: "message_update", room: "lobby", id, ts: 9, origin: ORIGIN, seq: 9, deleted: true }) as const;

@@ -19,6 +19,8 @@ import type { UpdateContext } from "../model/updateContext";
 import { fromWire } from "../model/wireMessages";
 import { requestAnswer } from "../people/accountRequests";
 import { threadRoots } from "./folding";
+import { readJumpTarget } from "../attention/reading";
+import { setJumped } from "../model/readState";
 
 /** Asks about the threads that have changed, and about those of the messages `shown` that the web app does not know. */
 export function requestThreads(context: UpdateContext, name: string, shown: string[]): void {
@@ -90,9 +92,11 @@ export function openThread(context: UpdateContext, id: string): void {
 export function showInThread(context: UpdateContext, id: string): void {
   const { state } = context;
   if (!state.thread?.timeline.byId(id)) openThread(context, id);
-  if (state.thread) Object.assign(state.thread.reading, { jumpedTo: id, returnsTo: null });
+  if (state.thread) Object.assign(state.thread.reading, { mode: "jumped", jumpedTo: id, returnsTo: null });
   const room = currentRoom(state);
-  if (room) room.reading.jumpedTo = null;
+  if (!room) return;
+  room.reading.jumpedTo = null;
+  readJumpTarget(context, room, id);
 }
 
 /** Fills the open thread with those of its messages that the room and the offline copy have. */
@@ -122,6 +126,8 @@ export function loadThread(context: UpdateContext, after?: number): void {
     if (thread.note?.tone === "warn") thread.note = null;
     thread.threadId = answer.id;
     thread.isCopy = false;
+    // The new replies may push unread ones off the screen.
+    setJumped(thread, true);
     // Live changes may have overtaken the answer, so only untouched messages go.
     for (const item of copied) if (thread.timeline.byId(item.id) === item) remove(thread, item);
     mergeMessages(thread, answer.messages.map(fromWire));

@@ -12,6 +12,8 @@ import { MentionsButton } from "./MentionsButton";
 import { useMembers } from "../people/useMembers";
 import { useThreads } from "../threads/useThreads";
 import { useReading } from "./useReading";
+import { useChat } from "../context";
+import { onMessagesSeen } from "../../machine/attention/reading";
 
 export function JumpButtons(props: {
   room: Room;
@@ -24,11 +26,14 @@ export function JumpButtons(props: {
     () => props.list,
   );
   useMembers(() => props.room);
-  useReading(
-    () => props.room,
-    () => props.list,
-    () => props.view(),
-  );
+  const { state } = useChat();
+  useReading({
+    place: () => props.room,
+    view: () => props.view(),
+    changes: () => [props.list.shown(), props.list.firstVisibleId(), props.room.unread, state.isRoomCovered],
+    isNeeded: () => props.room.unread > 0 || props.room.reading.mode === "jumped",
+    onSeen: onMessagesSeen,
+  });
   return (
     <>
       <div class="pointer-events-none absolute inset-x-0 top-3 z-20 flex flex-wrap justify-center gap-2 px-2 *:pointer-events-auto very-low:top-0 very-low:justify-start very-low:px-1">

@@ -1,6 +1,6 @@
 /**
  * Buttons for readers who are not at the end of a room, or have marked it as unread. They say how many messages are
- * unread, jump to the newest, and mark the room as read.
+ * unread, jump to the newest or from there back to the unread ones, and mark the room as read.
  */
 import { createComputed, Show, type JSX } from "solid-js";
 import { goToNewest } from "../../machine/messages/history";
@@ -9,8 +9,9 @@ import { inCurrentRoom } from "../../machine/model/updateContext";
 import { useChat } from "../context";
 import { markAsRead } from "../../machine/rooms/catchingUp";
 import { countText } from "../rooms/UnreadBadge";
-import { Down } from "../parts/icons";
+import { Down, Up } from "../parts/icons";
 import { isHeld } from "../../machine/model/readState";
+import { goToUnreadInRoom } from "../../machine/threads/nextUnread";
 
 export function JumpToNewest(props: { room: Room; focusNewest: () => void }): JSX.Element {
   const { run } = useChat();
@@ -19,6 +20,7 @@ export function JumpToNewest(props: { room: Room; focusNewest: () => void }): JS
     (!props.room.reading.following || props.room.history.hasNewer || staysUnread());
   const staysUnread = () =>
     (isHeld(props.room) || props.room.reading.mode === "jumped") && props.room.unread > 0;
+  const leadsBack = () => props.room.reading.mode === "jumped" && props.room.reading.following;
   let bar: HTMLDivElement | undefined;
   // Moves the focus to the newest message if the button disappears while it has the focus. This uses `createComputed`,
   // because that runs before Solid removes the button.
@@ -38,9 +40,10 @@ export function JumpToNewest(props: { room: Room; focusNewest: () => void }): JS
       >
         <button
           class="flex items-center gap-1.5 py-1.5 pr-3.5 pl-2.5 very-low:px-1.5"
-          onClick={() => run(inCurrentRoom, goToNewest)}
+          title={leadsBack() ? "Back to the unread messages (Alt+U)" : undefined}
+          onClick={() => run(inCurrentRoom, leadsBack() ? goToUnreadInRoom : goToNewest)}
         >
-          <Down class="size-4" />
+          {leadsBack() ? <Up class="size-4" /> : <Down class="size-4" />}
           {/* In a very low window, the words would cover all messages. */}
           <span class="very-low:sr-only">
             <Show when={props.room.unread > 0} fallback="Jump to newest">

@@ -1,19 +1,29 @@
-/** Tells the state machine which messages the reader has on the screen. */
+/** Tells the state machine which messages of a room or a thread the reader has on the screen. */
 import { createEffect, on, onCleanup } from "solid-js";
-import { onMessagesSeen } from "../../machine/attention/reading";
+import type { Screen } from "../../machine/attention/reading";
+import type { Handler } from "../../machine/model/actionTypes";
 import { isWatched, type Room } from "../../machine/model/state";
 import { useChat } from "../context";
-import type { VirtualList } from "./list/types";
 
 /** The time between two looks at the screen. Messages that only flash by in between are not read. */
-const LOOK_AFTER_MS = 400;
+export const LOOK_AFTER_MS = 400;
 
-export function useReading(room: () => Room, list: () => VirtualList, view: () => HTMLElement): void {
+interface ReadingOptions {
+  place(): Room;
+  view(): HTMLElement;
+  /** Reads the signals after whose change the view needs another look. */
+  changes(): unknown;
+  /** Returns false while a look would change nothing. */
+  isNeeded(): boolean;
+  onSeen: Handler<Screen>;
+}
+
+export function useReading({ place, view, changes, isNeeded, onSeen }: ReadingOptions): void {
   const { state, run } = useChat();
   let timer: ReturnType<typeof setTimeout> | undefined;
   const look = () => {
     timer = undefined;
-    if (room().unread === 0 && room().reading.mode !== "jumped") return;
+    if (!isNeeded()) return;
     const { top, bottom } = view().getBoundingClientRect();
     const seen = [
       ...view().querySelectorAll<HTMLElement>("article[data-status=sent], [data-pointer-id]"),
@@ -24,18 +34,11 @@ export function useReading(room: () => Room, list: () => VirtualList, view: () =
     const [first, last] = [seen[0], seen.at(-1)].map(
       (row) => row?.dataset["messageId"] ?? row?.dataset["pointerId"],
     );
-    if (first && last) run(onMessagesSeen, first, last);
+    if (first && last) run(onSeen, first, last);
   };
   createEffect(
     on(
-      () => [
-        list().shown(),
-        list().firstVisibleId(),
-        room().reading.jumpTarget,
-        room().unread,
-        isWatched(state),
-        state.isRoomCovered,
-      ],
+      () => [changes(), place().reading.mode, place().reading.jumpTarget, isWatched(state)],
       () => (timer ??= setTimeout(look, LOOK_AFTER_MS)),
     ),
   );

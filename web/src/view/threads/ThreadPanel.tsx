@@ -14,7 +14,7 @@ import {
 import { isIgnored } from "../../machine/attention/ignoring";
 import { unsentMessages } from "../../machine/messages/outbox";
 import { findKnown, findMessage, keyOf } from "../../machine/model/mergeMessages";
-import { findRoom, hasNode, isWatched, type Message, placeName, type Room } from "../../machine/model/state";
+import { findRoom, hasNode, type Message, placeName, type Room } from "../../machine/model/state";
 import { isSentMessage } from "../../machine/model/timeline";
 import { loadThread } from "../../machine/threads/threads";
 import { sanitizeLine } from "../../text/sanitize";
@@ -25,9 +25,13 @@ import { MessageRow } from "../messages/MessageRow";
 import { formatDay, isNewDay } from "../parts/displayTime";
 import { SidePanel } from "../parts/SidePanel";
 import { repliesText } from "./ThreadSummaryLine";
-import { followThread, readThread, requestThreadState } from "../../machine/threads/following";
+import { followThread, requestThreadState } from "../../machine/threads/following";
 import { Divider } from "../messages/Divider";
 import type { TopMessage } from "../../machine/model/readState";
+import { finishThreadJump, onRepliesSeen, onThreadScrolled } from "../../machine/threads/threadReading";
+import { LOOK_AFTER_MS, useReading } from "../messages/useReading";
+import { Up } from "../parts/icons";
+import { goToFirstUnread } from "../../machine/threads/nextUnread";
 
 /** A reader within this many pixels of the end stays at the end when a reply arrives. */
 const END_SLACK_PX = 48;
@@ -67,9 +71,9 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
 
   let view!: HTMLDivElement;
   let content!: HTMLDivElement;
-  let lastRead = "";
+  const rowOf = (id: string) => view.querySelector(`article[data-message-id="${CSS.escape(id)}"]`);
   let restored: TopMessage | null = null;
-  const [isAtEnd, setAtEnd] = createSignal(true);
+  const isAtEnd = () => props.thread.reading.following;
   const firstUnread = () => state.attention.openThread?.first_unread;
   const jumpedTo = createMemo(() => props.thread.timeline.byId(props.thread.reading.jumpedTo ?? "")?.id);
   const isLoaded = createMemo(() => props.thread.phase === "open" && state.attention.openThread !== null);
@@ -80,7 +84,7 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
   createEffect(() => {
     const top = returnsTo();
     if (!isLoaded() && !(top && props.thread.isCopy)) return;
-    const row = top && view.querySelector(`article[data-message-id="${CSS.escape(top.id)}"]`);
+    const row = top && rowOf(top.id);
     if (row) {
       // A reconnect runs this again, when the user may have read on.
       if (top === restored) return;
@@ -95,27 +99,28 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
       ?.scrollIntoView({ block: "nearest" });
     noteEnd();
   });
-  const noteEnd = () => setAtEnd(view.scrollHeight - view.scrollTop - view.clientHeight <= END_SLACK_PX);
-  const newestReply = createMemo(
-    () =>
-      props.thread.timeline
-        .filter(isSentMessage)
-        .findLast(({ replyTo, deleted }) => replyTo !== null && !deleted)?.id,
-  );
-  const isUnread = createMemo(
-    () => state.attention.unreadThreads.byId(props.thread.threadId ?? "") !== undefined,
-  );
+  const [scrolledTo, setScrolledTo] = createSignal(0);
+  const noteEnd = () => {
+    setScrolledTo(view.scrollTop);
+    const following = view.scrollHeight - view.scrollTop - view.clientHeight <= END_SLACK_PX;
+    if (following !== untrack(isAtEnd)) run(onThreadScrolled, following);
+  };
   createEffect(() => {
-    const id = newestReply();
-    if (
-      id &&
-      isLoaded() &&
-      !props.thread.isCopy &&
-      isAtEnd() &&
-      isWatched(state) &&
-      (isUnread() || id !== lastRead)
-    )
-      run(readThread, (lastRead = id));
+    const id = props.thread.reading.jumpTarget;
+    if (id === null) return;
+    rowOf(id)?.scrollIntoView({ block: "start" });
+    run(finishThreadJump);
+    noteEnd();
+  });
+  const unread = createMemo(
+    () => state.attention.unreadThreads.byId(props.thread.threadId ?? "")?.unread ?? 0,
+  );
+  useReading({
+    place: () => props.thread,
+    view: () => view,
+    changes: () => [messages(), scrolledTo(), isLoaded(), unread(), props.thread.isCopy],
+    isNeeded: isLoaded,
+    onSeen: onRepliesSeen,
   });
   onMount(() => {
     activeMessage.attach(view);
@@ -181,8 +186,32 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
           </For>
         </div>
       </div>
+      <Show when={props.thread.reading.mode === "jumped" && unread() > 0}>
+        <BackToUnread count={unread()} />
+      </Show>
       <Composer room={props.thread} />
     </SidePanel>
+  );
+}
+
+/** Floats over the last replies, so that it does not move them. */
+function BackToUnread(props: { count: number }): JSX.Element {
+  const { run } = useChat();
+  // After most jumps, the next look at the screen finds the first unread reply there.
+  const [isDue, setDue] = createSignal(false);
+  const timer = setTimeout(() => setDue(true), 2 * LOOK_AFTER_MS);
+  onCleanup(() => clearTimeout(timer));
+  return (
+    <div class="relative" hidden={!isDue()}>
+      <button
+        class="absolute right-4 bottom-3 z-20 flex items-center gap-1.5 rounded-full border border-line bg-raised py-1.5 pr-3.5 pl-2.5 text-sm font-medium shadow-float hover:bg-hover pointer-coarse:min-h-11"
+        title="Back to the unread replies (Alt+U)"
+        onClick={() => run(goToFirstUnread)}
+      >
+        <Up class="size-4" />
+        {props.count} new {props.count === 1 ? "reply" : "replies"}
+      </button>
+    </div>
   );
 }
 
