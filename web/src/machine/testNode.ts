@@ -209,9 +209,9 @@ export class TestNode {
       return [{ type: "pins", room, messages, more: false }];
     },
     saved: () => [{ type: "saved", entries: this.saved }],
-    save: ({ id, on = true }) => {
+    save: ({ id, on = true, remind_at }) => {
       this.saved = this.saved.filter(({ message }) => message.id !== id);
-      if (on) this.saved.push({ message: this.message(id), saved_at: 1 });
+      if (on) this.saved.push({ message: this.message(id), saved_at: 1, ...(remind_at && { remind_at }) });
       return [DONE, ...this.notices({ type: "saved_changed" })];
     },
     offline_copy: (request) => {

@@ -25,9 +25,8 @@ import { changeDraft, clearDraft, deleteMessage, toggleReaction } from "../messa
 import { startEdit } from "../messages/editing";
 import { goToNewest } from "../messages/history";
 import { addToOutbox } from "../messages/outbox";
-import { forgetMessage, saveMessage } from "../messages/saving";
+import { saveMessage, setReminder } from "../messages/saving";
 import { setOverlay } from "../panels/ui";
-import { requestAnswer } from "../people/accountRequests";
 import { hasName } from "../people/knownPeople";
 import { followThread } from "../threads/following";
 import { commandTarget } from "./targets";
@@ -49,12 +48,7 @@ export const unpin = onMessage(
 export const follow = onMessage((context, { id }) => followThread(context, id, true));
 export const unfollow = onMessage((context, { id }) => followThread(context, id, false));
 
-export const save = onMessage((context, { id }) =>
-  requestAnswer(context, { type: "saved" }, (answer, context) => {
-    const isSaved = answer.type === "saved" && answer.entries.some(({ message }) => message.id === id);
-    (isSaved ? forgetMessage : saveMessage)(context, id);
-  }),
-);
+export const save = onMessage((context, { id }) => saveMessage(context, id, "forget"));
 
 /** With a text, sends that as a note to the user, and sets the reminder for the note. */
 export const remind: RunCommand = (context, room, argument, nonce) => {
@@ -64,7 +58,7 @@ export const remind: RunCommand = (context, room, argument, nonce) => {
     return warningNote("When? /remind 30m, 2 hours, 14:00, tomorrow, monday 09:00, or a later date");
   const { at, text } = parsed;
   if (text === "")
-    return onMessage((context, { id }) => saveMessage(context, id, at))(context, room, "", nonce);
+    return onMessage((context, { id }) => setReminder(context, id, at))(context, room, "", nonce);
   if (!state.isMember) return warningNote("Set a password first: only an account can have reminders.");
   if (countScalars(text) > state.limits.text) return warningNote(TOO_LONG);
   const notes = findOrAddRoom(state, `@${state.me?.name}`).name;

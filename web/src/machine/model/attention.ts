@@ -45,6 +45,10 @@ export interface AttentionState {
   changeDueAt: number | null;
   /** Grows whenever the saved messages change. */
   savedChanges: number;
+  /** The ids of the saved messages, as the node last listed them, each with whether it has a reminder. */
+  saved: Record<string, boolean>;
+  /** The numbers of sessions and of changes when the web app last asked for `saved`. */
+  savedVersion: string;
 }
 
 /** The web app keeps this many entries of `replies`, `mentioned` and `uncalled`, which is more than a screen shows. */
@@ -75,6 +79,8 @@ export function initialAttention(): AttentionState {
     alarmsWhenQuiet: false,
     changeDueAt: null,
     savedChanges: 0,
+    saved: {},
+    savedVersion: "",
   };
 }
 

@@ -1,5 +1,5 @@
 /** The actions for a message, shown when it is hovered or focused. */
-import { createSignal, onMount, Show, type JSX } from "solid-js";
+import { createEffect, createSignal, on, onMount, Show, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
 import { deleteMessage, isSentBy, startReply, toggleReaction } from "../../machine/messages/composer";
 import { startEdit } from "../../machine/messages/editing";
@@ -21,7 +21,7 @@ import { markAsUnread } from "../../machine/rooms/catchingUp";
 import { pinnedBy, setPinned } from "../../machine/threads/pins";
 import { openThread } from "../../machine/threads/threads";
 import { asGroup, dialogItem, type MenuItem, MoreMenu } from "../parts/MoreMenu";
-import { saveMessage } from "../../machine/messages/saving";
+import { saveMessage, forgetMessage, refreshSaved } from "../../machine/messages/saving";
 import { requestWithToast } from "../../machine/people/accountRequests";
 import { isArchived } from "../../machine/model/roomStates";
 
@@ -48,6 +48,12 @@ export function MessageActions(props: { message: Message; own: boolean; inThread
     ...asGroup(props.own ? [] : personItems()),
     ...asGroup(canDelete() ? [deleteItem] : []),
   ];
+  createEffect(
+    on(
+      () => [state.sessionCount, state.attention.savedChanges],
+      () => run(refreshSaved),
+    ),
+  );
   let bar!: HTMLDivElement;
   onMount(() => {
     // The toolbar normally overlaps the previous row. If it would stick out above the visible area, it moves down into
@@ -76,6 +82,9 @@ export function MessageActions(props: { message: Message; own: boolean; inThread
           />
         }
       >
+        <Show when={id() in state.attention.saved}>
+          <span class="self-center px-2 text-xs font-semibold text-accent">Saved</span>
+        </Show>
         <Show when={canWrite()}>
           <button
             class="tool emoji text-base"
@@ -142,13 +151,19 @@ function laterItems(state: State, message: Message): MenuItem[] {
   const room = currentRoom(state);
   const isOnlyInThread =
     message.replyTo !== null && room && !isConversation(room) && !room.threads.broadcasts[id];
+  const hasReminder = attention.saved[id];
+  const saveItem: MenuItem = { label: "Save for later", run: (context) => saveMessage(context, id) };
+  const forgetItem: MenuItem = {
+    label: hasReminder ? "Remove from Saved, and cancel reminder" : "Remove from Saved",
+    run: (context) => forgetMessage(context, id),
+  };
   const urgentItem: MenuItem = {
     label: "Make urgent",
     run: (context) => requestWithToast(context, { type: "urgent", id }),
   };
   return [
-    { label: "Save for later", run: (context) => saveMessage(context, id) },
-    dialogItem("Remind me…", { kind: "remind", id }),
+    hasReminder === undefined ? saveItem : forgetItem,
+    dialogItem(hasReminder ? "Change reminder…" : "Remind me…", { kind: "remind", id }),
     ...(isSentBy(message, me) && !isArchived(state, current) && !attention.urgent.byId(id)
       ? [urgentItem, ...(isOnlyInThread ? [broadcastItem] : [])]
       : []),

@@ -1,6 +1,6 @@
 /** Asks when to remind the user of a message. */
 import { createSignal, For, type JSX } from "solid-js";
-import { saveMessage } from "../../machine/messages/saving";
+import { setReminder } from "../../machine/messages/saving";
 import { parseFutureTime } from "../../text/times";
 import { useChat } from "../context";
 import { AccountDialog, MAIN_BUTTON, Problem, QUIET_BUTTON, useClose } from "../parts/accountParts";
@@ -19,7 +19,7 @@ export function RemindDialog(props: { id: string }): JSX.Element {
   let field!: HTMLInputElement;
   const remind = (at: number | null) => {
     if (at === null || !(at > Date.now())) return void setProblem("Choose a time in the future.");
-    run(saveMessage, props.id, at);
+    run(setReminder, props.id, at);
     close();
   };
   return (
