@@ -3,17 +3,20 @@
  * newest message. While they are mounted, the web app also keeps the room's threads and members current, and
  * notes what is read.
  */
-import type { JSX } from "solid-js";
+import { createEffect, createSignal, Show, type JSX } from "solid-js";
 import type { Room } from "../../machine/model/state";
-import { FirstUnreadButton } from "./FirstUnreadButton";
+import type { UnreadButtons } from "./UnreadButtons";
 import { JumpToNewest } from "./JumpToNewest";
 import type { VirtualList } from "./list/types";
-import { MentionsButton } from "./MentionsButton";
+
 import { useMembers } from "../people/useMembers";
 import { useThreads } from "../threads/useThreads";
 import { useReading } from "./useReading";
 import { useChat } from "../context";
 import { onMessagesSeen } from "../../machine/attention/reading";
+
+/** A first visit has nothing unread, so these load on demand. The user has not asked for them, and hears of no failure. */
+const [unreadButtons, setUnreadButtons] = createSignal<typeof UnreadButtons>();
 
 export function JumpButtons(props: {
   room: Room;
@@ -34,12 +37,18 @@ export function JumpButtons(props: {
     isNeeded: () => props.room.unread > 0 || props.room.reading.mode === "jumped",
     onSeen: onMessagesSeen,
   });
+  createEffect(() => {
+    if (props.room.reading.firstUnread === null || unreadButtons()) return;
+    import("./UnreadButtons").then(
+      (part) => setUnreadButtons(() => part.UnreadButtons),
+      () => undefined,
+    );
+  });
   return (
     <>
-      <div class="pointer-events-none absolute inset-x-0 top-3 z-20 flex flex-wrap justify-center gap-2 px-2 *:pointer-events-auto very-low:top-0 very-low:justify-start very-low:px-1">
-        <FirstUnreadButton room={props.room} view={props.view} list={props.list} />
-        <MentionsButton room={props.room} view={props.view} list={props.list} />
-      </div>
+      <Show when={unreadButtons()} keyed>
+        {(Buttons) => <Buttons room={props.room} view={props.view} list={props.list} />}
+      </Show>
       <JumpToNewest room={props.room} focusNewest={props.focusNewest} />
     </>
   );
