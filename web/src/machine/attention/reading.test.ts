@@ -9,7 +9,7 @@ import { TestClient } from "../testClient";
 import { foldThreads } from "../threads/folding";
 import { goToNewest } from "../messages/history";
 
-import { setPanel } from "../panels/ui";
+import { setPanel, undoToast } from "../panels/ui";
 import { isHeld, type Reading } from "../model/readState";
 
 /** Returns a tab in the lobby, at the first of its 20 messages, which are all unread. */
@@ -265,4 +265,17 @@ test("a mention that the user sees arrive updates the open list of mentions, and
   expect([client.state.notificationCount, lines()]).toMatchObject([1, [{ mention: "bob.4", unread: 0 }]]);
   client.run(openRoom, "ops");
   expect(lines()).toEqual([]);
+});
+
+test("marking all as read says what it did, and can be undone", () => {
+  const client = TestClient.member([], { rooms: ["lobby", "ops", "dev"] });
+  for (const [n, room] of ["ops", "ops", "dev"].entries()) client.post(n + 1, { room });
+  const counts = () => (client.settle(), [client.room("ops").unread, client.room("dev").unread]);
+  client.run(markAsRead);
+  expect(counts()).toEqual([0, 0]);
+  client.run(markAsRead);
+  client.answer();
+  expect(client.toasts()).toEqual(["Marked 2 rooms as read.", "Nothing was unread."]);
+  client.run(undoToast, client.state.toasts[0]?.id ?? 0);
+  expect(counts()).toEqual([2, 1]);
 });

@@ -1,5 +1,5 @@
 /**
- * The complete state of the web app. It is plain data, except for the `onAnswer` callbacks of some pending requests.
+ * The complete state of the web app. It is plain data, except for the callbacks of some pending requests and toasts.
  * The views read the state; only the function `update` changes it.
  */
 import type { FormValues, ListName as AdminList } from "../../protocol/generated";
@@ -7,6 +7,7 @@ import type { ClientFrame, Frame, Limits, RoomInfo, WireMessage } from "../../pr
 import { DEFAULT_LIMITS } from "../../protocol/limits";
 import type { Attachment } from "../../text/fileLinks";
 import type { Person, TeamInfo } from "../../protocol/generated";
+import type { Handler } from "./actionTypes";
 import { initialAlerts, type Alerts, type NotifySetting } from "./alertState";
 import { initialAttention, type AttentionState } from "./attention";
 import type { CodeQuestion } from "./codeQuestion";
@@ -83,6 +84,8 @@ export interface Toast {
   tone: "info" | "warn";
   /** When the toast disappears, in milliseconds. */
   until: number;
+  /** Takes back what the toast reports. */
+  undo?: Handler<[]>;
 }
 
 /** The panel or dialog over the chat or beside it; at most one is open. */

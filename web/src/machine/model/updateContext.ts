@@ -42,10 +42,10 @@ export class UpdateContext {
     this.state.connection.background.add(work);
   }
 
-  showToast(text: string, tone: Toast["tone"] = "info"): void {
+  showToast(text: string, tone: Toast["tone"] = "info", undo?: Toast["undo"]): void {
     const toasts = this.state.toasts;
     if (toasts.some((other) => other.text === text)) return;
-    toasts.push({ id: this.state.nextId++, text, tone, until: this.now + TOAST_MS });
+    toasts.push({ id: this.state.nextId++, text, tone, until: this.now + TOAST_MS, ...(undo && { undo }) });
     if (toasts.length > 3) toasts.shift();
   }
 }

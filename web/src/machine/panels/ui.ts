@@ -52,6 +52,12 @@ export function closeToast({ state }: UpdateContext, id: number): void {
   state.toasts = state.toasts.filter((toast) => toast.id !== id);
 }
 
+export function undoToast(context: UpdateContext, id: number): void {
+  const undo = context.state.toasts.find((toast) => toast.id === id)?.undo;
+  closeToast(context, id);
+  undo?.(context);
+}
+
 export function expireToasts(context: UpdateContext): void {
   const { state } = context;
   if (state.toasts.some((toast) => toast.until <= context.now)) {

@@ -3,7 +3,6 @@ import type { ClientFrame } from "../../protocol/frames";
 import { clearCounts, sendReadMarker } from "../attention/unread";
 import {
   ALL_ROOMS,
-  currentRoom,
   findRoom,
   mentionCount,
   recount,
@@ -11,10 +10,12 @@ import {
   type Room,
   type State,
 } from "../model/state";
+import type { Handler } from "../model/actionTypes";
 import type { UpdateContext } from "../model/updateContext";
 import { requestAnswer } from "../people/accountRequests";
 import { sortedRooms } from "./rooms";
 import { setHeld } from "../model/readState";
+import { nextUnreadId } from "../attention/reading";
 
 /** Returns the next room with something unread, in the order of the list. Rooms with mentions come first. */
 export function nextUnreadRoom(
@@ -34,6 +35,7 @@ export function markAsRead(context: UpdateContext, name?: string): void {
   const { state } = context;
   if (state.connection.phase !== "up")
     return context.showToast("There is no connection at the moment.", "warn");
+  const report = name === undefined ? reportOfAllRead(state) : undefined;
   for (const room of state.rooms) {
     if (name !== undefined && room.name !== name) continue;
     clearCounts(room);
@@ -41,25 +43,48 @@ export function markAsRead(context: UpdateContext, name?: string): void {
     setHeld(room, false);
     room.readMarker.readBeforeRequest = state.nextRequestId;
   }
-  sendMark(context, { type: "mark_read", ...(name === undefined ? {} : { room: name }) }, name);
+  sendMark(context, { type: "mark_read", ...(name === undefined ? {} : { room: name }) }, name, report);
 }
 
-/** Marks a message of the current room as unread, with all later ones. */
-export function markAsUnread(context: UpdateContext, id: string): void {
-  const room = currentRoom(context.state);
+/** Returns the handler that tells the user what was unread until now, and offers to mark it as unread again. */
+function reportOfAllRead(state: State): Handler<[]> {
+  const rooms = state.rooms.filter(({ unread }) => unread > 0);
+  const threads = state.attention.unreadThreads.all.length;
+  const places = [counted(rooms.length, "room"), counted(threads, "thread")].filter((text) => text !== "");
+  const marks = rooms.flatMap((room) => {
+    const id = room.joined ? nextUnreadId(state, room) : undefined;
+    return id === undefined ? [] : [{ name: room.name, id }];
+  });
+  // The node cannot make a thread unread again, nor a mention in a room that the user is not in.
+  const isComplete = threads === 0 && marks.length === rooms.length;
+  const undo = (context: UpdateContext) => {
+    for (const { name, id } of marks) markAsUnread(context, id, name);
+    if (!isComplete) context.showToast("Your rooms are unread again. Threads and other rooms may stay read.");
+  };
+  const text = places.length === 0 ? "Nothing was unread." : `Marked ${places.join(" and ")} as read.`;
+  return (context) => context.showToast(text, "info", marks.length > 0 ? undo : undefined);
+}
+
+function counted(count: number, noun: string): string {
+  return count === 0 ? "" : `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+/** Marks a message as unread, with all later ones. */
+export function markAsUnread(context: UpdateContext, id: string, name = context.state.current): void {
+  const room = findRoom(context.state, name);
   if (!room) return;
   // A `read` after the mark would end it.
   sendReadMarker(context, room);
   room.readMarker.isPending = false;
   room.reading.readUpTo = null;
-  setHeld(room, true);
+  setHeld(room, name === context.state.current);
   sendMark(context, { type: "mark_unread", room: room.name, id }, room.name);
 }
 
-function sendMark(context: UpdateContext, frame: ClientFrame, name = ALL_ROOMS): void {
+function sendMark(context: UpdateContext, frame: ClientFrame, name = ALL_ROOMS, onDone?: Handler<[]>): void {
   requestAnswer(context, frame, (answer, context) => {
     recount(context.state, name);
-    if (answer.type !== "error") return;
+    if (answer.type !== "error") return onDone?.(context);
     context.showToast(answer.message, "warn");
     const room = findRoom(context.state, name);
     if (room) setHeld(room, false);

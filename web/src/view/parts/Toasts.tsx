@@ -1,6 +1,6 @@
 /** Short messages that disappear by themselves. */
 import { For, type JSX } from "solid-js";
-import { closeToast } from "../../machine/panels/ui";
+import { closeToast, undoToast } from "../../machine/panels/ui";
 import { sanitizeText } from "../../text/sanitize";
 import { useChat } from "../context";
 import { Close } from "./icons";
@@ -15,6 +15,11 @@ export function Toasts(): JSX.Element {
             class={`mb-2 flex max-w-md items-center gap-2 rounded-xl border border-line bg-raised py-1.5 pr-1.5 pl-4 text-sm shadow-float ${toast.tone === "warn" ? "text-warn" : ""}`}
           >
             <span class="remote">{sanitizeText(toast.text)}</span>
+            {toast.undo && (
+              <button class="text-button font-semibold text-accent" onClick={() => run(undoToast, toast.id)}>
+                Undo
+              </button>
+            )}
             <button
               class="icon-button"
               aria-label="Close this notice"
