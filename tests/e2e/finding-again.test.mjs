@@ -67,7 +67,7 @@ for (const place of ["room", "thread"])
     const view = in_thread ? page.getByRole("complementary", { name: "Thread" }) : page.getByRole("main");
     const open = async () => {
       await room_link(page, "dev").click();
-      if (in_thread) await page.getByRole("button", { name: /120 replies/ }).click();
+      if (in_thread) await page.getByRole("button", { name: /\d+\+? replies/ }).first().click();
     };
     const send = async (text) => {
       await view.getByRole("textbox").or(view.getByRole("combobox")).pressSequentially(`${text}\n`);
@@ -104,6 +104,8 @@ test("search finds a room that the user has left, and a saved message has its re
 
   await from_menu(page, "Migrations run", "Remind me…");
   await page.getByRole("button", { name: "In 2 hours" }).click();
+  await article(page, "Migrations run").hover();
+  await page.getByRole("toolbar", { name: "Actions for this message" }).getByText("Saved").waitFor();
   await page.getByRole("button", { name: "Saved", exact: true }).click();
   const saved = page.getByRole("complementary", { name: "Saved" });
   await saved.getByRole("button", { name: /^Reminder: / }).waitFor();

@@ -4,12 +4,12 @@
  */
 import { findMessage } from "../model/mergeMessages";
 import { isHeld, setJumped } from "../model/readState";
-import { currentRoom, isWatched, type Room, type State } from "../model/state";
+import { currentRoom, isWatched, type Room, type State, type Message } from "../model/state";
 import { isSentMessage } from "../model/timeline";
 import { hasPendingRequest, type UpdateContext } from "../model/updateContext";
-import { isFolded } from "../threads/folding";
 import { saveList } from "./mentions";
 import { markRead, mayHaveUnread } from "./unread";
+import { isFolded } from "./foldedReplies";
 
 /** The first and the last message on the screen. */
 export type Screen = [firstId: string, lastId: string];
@@ -43,8 +43,12 @@ export function lastReadOnScreen(
   const { reading } = place;
   const [first, last] = screen.map((id) => findMessage(place, id));
   if (!first || !last || !isWatched(state) || place.isCopy || reading.jumpTarget !== null) return undefined;
-  // At the end, the first unread message may be a folded reply below the last row.
-  if (unreadFromTs === null || (first.ts <= unreadFromTs && (unreadFromTs <= last.ts || reading.following)))
+  // The first unread message may be a folded reply below the last row.
+  const lastRow = place.timeline.findLast(
+    (item): item is Message => isSentMessage(item) && !isFolded(state, place, item),
+  );
+  const reachesEnd = !place.history.hasNewer && last.ts >= (lastRow?.ts ?? 0);
+  if (unreadFromTs === null || (first.ts <= unreadFromTs && (unreadFromTs <= last.ts || reachesEnd)))
     setJumped(place, false);
   return reading.mode === "reading" ? last : undefined;
 }

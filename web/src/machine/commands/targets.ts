@@ -8,9 +8,9 @@ import { waitingUrgent } from "../attention/urgent";
 import { isSentBy, messageTextOf } from "../messages/composer";
 import { findMessage } from "../model/mergeMessages";
 import { currentRoom, type Message, type Room, type State, type TargetKind } from "../model/state";
-import { isFolded } from "../threads/folding";
 import { pinnedBy } from "../threads/pins";
 import { parseCommand } from "./commandParts";
+import { isFolded } from "../attention/foldedReplies";
 
 const TARGET_KINDS: TargetKind[] = ["any", "ofOthers", "own", "pinned"];
 

@@ -6,6 +6,7 @@ import type { UpdateContext } from "../model/updateContext";
 import { focusComposer, isSentBy } from "./composer";
 import { findMentions } from "../../text/findMentions";
 import { addToOutbox } from "./outbox";
+import { isFolded } from "../attention/foldedReplies";
 
 export function startEdit(context: UpdateContext, id: string, inThread = false): void {
   const room = composerRoom(context.state, inThread);
@@ -29,12 +30,16 @@ export function startEdit(context: UpdateContext, id: string, inThread = false):
   focusComposer(context, room, true);
 }
 
-/** Starts editing the user's last message. The Up key in an empty composer does this. */
+/** Starts editing the user's last message that is not folded into a thread. The Up key in an empty composer does this. */
 export function editLastMessage(context: UpdateContext, inThread = false): void {
   const room = composerRoom(context.state, inThread);
   const last = room?.timeline.findLast(
     (item): item is Message =>
-      item.kind === "message" && isSentBy(item, context.state.me) && !item.deleted && item.status === "sent",
+      item.kind === "message" &&
+      isSentBy(item, context.state.me) &&
+      !item.deleted &&
+      item.status === "sent" &&
+      !isFolded(context.state, room, item),
   );
   if (last) startEdit(context, last.id, inThread);
 }

@@ -2,13 +2,14 @@
 import { expect, test } from "vitest";
 import type { WireMessage } from "../../protocol/frames";
 import type { ThreadState } from "../../protocol/generated";
-import { foldThreads, isFolded } from "./folding";
+import { foldThreads } from "./folding";
 import { TestClient } from "../testClient";
 import { wireMessage, OWN } from "../testFrames";
 import { IndexedList } from "../model/indexedList";
 import type { Message, Room } from "../model/room";
 import type { State } from "../model/state";
 import { trimOldest } from "../model/mergeMessages";
+import { isFolded } from "../attention/foldedReplies";
 
 const reply = (n: number, to: number, more: Partial<WireMessage> = {}) =>
   wireMessage(n, { reply_to: `bob.${to}`, ...more });

@@ -1,13 +1,10 @@
-/**
- * Decides which replies a room leaves to their threads. One line in the room points to each thread whose news the
- * reader would otherwise miss.
- */
+/** Sums up the folded replies. One line in the room points to each thread whose news the reader would otherwise miss. */
 import { isIgnored } from "../attention/ignoring";
 import { notifiesUser } from "../attention/mentions";
 import { ALWAYS_IN_VIEW } from "../attention/unread";
 import { findMessage } from "../model/mergeMessages";
-import { URGENT_SIGN } from "../model/reactionSigns";
 import { foldsRepliesIn, type Message, type Room, type State } from "../model/state";
+import { isFolded } from "../attention/foldedReplies";
 
 /** The loaded replies of a thread. */
 export interface FoldedThread {
@@ -26,14 +23,6 @@ export interface Folding {
   threads: Map<string, FoldedThread>;
   /** By the id of the reply in whose place the line stands. */
   pointers: Map<string, FoldedThread>;
-}
-
-export function isFolded(state: State, room: Room, message: Message): boolean {
-  const { id, uid, replyTo, status, reactions } = message;
-  if (replyTo === null || status === "failed" || !foldsRepliesIn(state, room)) return false;
-  const beginsThread = !findMessage(room, replyTo) && room.threads.roots[id] === id;
-  const isUrgent = (reactions[URGENT_SIGN]?.length ?? 0) > 0 || state.attention.urgent.byId(id) !== undefined;
-  return !beginsThread && !isUrgent && !room.threads.broadcasts[id] && uid !== "alarms";
 }
 
 /** Returns the id of the thread's first message for each loaded reply, as far as the web app can tell. */

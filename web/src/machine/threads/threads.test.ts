@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { submitComposer } from "../commands/slashCommands";
 import { changeDraft, setBroadcast } from "../messages/composer";
-import { startEdit } from "../messages/editing";
+import { startEdit, editLastMessage } from "../messages/editing";
 import { isSentMessage } from "../model/timeline";
 import { openRoom } from "../rooms/rooms";
 import { loadThread, openThread, requestThreads, showInThread } from "./threads";
@@ -205,4 +205,17 @@ test("a reply that arrives again keeps its reactions", () => {
   client.post(4, { reply_to: "bob.1", reactions });
   client.receive(newMessageFrame(4, { reply_to: "bob.1" }));
   expect(client.state.thread?.timeline.at(-1)).toMatchObject({ reactions });
+});
+
+test("Up edits a folded reply only in its thread", () => {
+  const client = TestClient.member([wireMessage(1, { ...OWN, id: `${MY_UID}.1` })]);
+  client.post(2, { ...OWN, id: `${MY_UID}.2`, reply_to: `${MY_UID}.1` });
+  client.run(openThread, `${MY_UID}.1`);
+  client.run(loadThread);
+  client.answer();
+  for (const inThread of [false, true]) client.run(editLastMessage, inThread);
+  expect([client.lobby.draft.editing, client.state.thread?.draft.editing]).toEqual([
+    `${MY_UID}.1`,
+    `${MY_UID}.2`,
+  ]);
 });

@@ -9,10 +9,10 @@ import { isConversation, isWatched, type Room, type State } from "../../machine/
 import { isSentMessage } from "../../machine/model/timeline";
 import { setPanel } from "../../machine/panels/ui";
 import { jumpToMessage } from "../../machine/rooms/jump";
-import { isFolded } from "../../machine/threads/folding";
 import { UNREAD_MAX } from "../../protocol/limits";
 import { useChat } from "../context";
 import type { VirtualList } from "./list/types";
+import { isFolded } from "../../machine/attention/foldedReplies";
 
 /** How often the button looks at what is in view. Rows that only flash by in between do not count as seen. */
 const CHECK_AFTER_MS = 300;

@@ -19,7 +19,7 @@ import type { TimelineItem, Message, PresenceNotice, Room, State } from "../../m
 import { findMessage, keyOf, lastSent } from "../../machine/model/mergeMessages";
 import { onScrolled } from "../../machine/attention/unread";
 import { hasPendingRequest, inCurrentRoom } from "../../machine/model/updateContext";
-import { type Folding, foldThreads, isFolded } from "../../machine/threads/folding";
+import { type Folding, foldThreads } from "../../machine/threads/folding";
 import { showInThread } from "../../machine/threads/threads";
 import { formatDay, isNewDay } from "../parts/displayTime";
 import { useChat } from "../context";
@@ -37,6 +37,7 @@ import { leadToComposer, onListKey } from "./list/keyboard";
 import { JumpButtons } from "./JumpButtons";
 import { NoticeRow } from "./NoticeRow";
 import { Divider } from "./Divider";
+import { isFolded } from "../../machine/attention/foldedReplies";
 
 export function MessageLog(props: { room: Room }): JSX.Element {
   const { state, run } = useChat();

@@ -2,10 +2,10 @@
 import { createEffect } from "solid-js";
 import type { Room } from "../../machine/model/state";
 import { isSentMessage } from "../../machine/model/timeline";
-import { isFolded } from "../../machine/threads/folding";
 import { requestThreads } from "../../machine/threads/threads";
 import { useChat } from "../context";
 import type { VirtualList } from "../messages/list/types";
+import { isFolded } from "../../machine/attention/foldedReplies";
 
 /**
  * The web app asks about this many messages beyond the rendered ones, so that scrolling finds their summaries ready.
