@@ -157,3 +157,17 @@ test("among 40 rooms a mention is never out of sight, and favourites and muting 
   await room_link(other, "room-49").waitFor({ state: "detached" });
   await room_link(other, "room-30").waitFor();
 });
+
+test("Shift+Esc says what it has read, and Undo makes it unread again", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end);
+  await team.member("maya", "lobby", "dev");
+  const ivo = await team.member("ivo", "dev");
+  const page = await team.sign_in("maya");
+  for (const text of ["one", "two"]) await ivo.send(text);
+  await room_link(page, "dev 2 unread").waitFor();
+  await page.keyboard.press("Shift+Escape");
+  await page.getByText("Marked 1 room as read.").waitFor();
+  await room_link(page, /^dev$/).waitFor();
+  await page.getByRole("button", { name: "Undo" }).click();
+  await room_link(page, "dev 2 unread").waitFor();
+});
