@@ -204,6 +204,8 @@ describe("highlighting search results", () => {
     expect(hits("The disk, DISKS and asterisk", "disk")).toEqual(["disk", "DISK"]);
     expect(hits("a (b) [c", "(b) [c")).toEqual(["(b)", "[c"]);
     expect(hits("Café, 負荷分散", "cafe 分散").map((hit) => hit.normalize("NFC"))).toEqual(["Café", "分散"]);
+    expect(hits("שָׁלוֹם עולם", "שלום עוֹלָם")).toEqual(["שָׁלוֹם".normalize(), "עולם"]);
+    expect(hits("إِصْلَاح الخـادم", "اصلاح الخادم")).toEqual(["إِصْلَاح".normalize(), "الخـادم"]);
     expect(hits("anything", "from:x")).toEqual([]);
     for (const odd of ["(", "[a-", "\\", "*", '"', "a{2", "$^|"])
       expect(() => highlightMatches("a text", odd)).not.toThrow();

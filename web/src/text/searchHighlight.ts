@@ -32,6 +32,9 @@ const UNSPACED = /[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{scx=Thai}\p{scx=Laoo}\p
 /** Matches the last consonant of a Korean syllable, so that a highlight does not end within one. */
 const HANGUL_FINAL = "[\\u11a8-\\u11ff]";
 
+/** Matches an accent, a vowel mark, or the stroke that lengthens an Arabic letter. Searches ignore these. */
+const MARK = "[\\p{M}\\u0640]";
+
 /** Returns the text on one line, cut to an excerpt around the first match. */
 export function highlightMatches(message: string, query: string): Segment[] {
   // Separates letters from their accents, so that a query without accents also matches words with accents.
@@ -62,9 +65,9 @@ function excerptFrom(whole: string, from: number): string {
 
 /** Returns a pattern that matches the term at the start of a word, with any accents. */
 function termPattern(word: string): string {
-  const bare = word.normalize("NFD").replace(/\p{M}/gu, "");
+  const bare = word.normalize("NFD").replace(new RegExp(MARK, "gu"), "");
   const letters = [...bare]
-    .map((char) => (/\s/.test(char) ? "\\s+" : `${escapeRegExp(char)}\\p{M}*`))
+    .map((char) => (/\s/.test(char) ? "\\s+" : `${escapeRegExp(char)}${MARK}*`))
     .join("");
   return UNSPACED.test(bare) ? letters : `(?<![\\p{L}\\p{N}\\p{M}])${letters}`;
 }

@@ -24,8 +24,8 @@ pub(super) const INDEX_FILE: &str = "search.sqlite3";
 const FILE_MODE: u32 = 0o600;
 
 /// Increase this number if you change the tables or the way in which texts are split into words. The node then rebuilds
-/// indexes of older versions.
-const INDEX_VERSION: i64 = 2;
+/// indexes of other versions, so going back to an earlier release works too.
+const INDEX_VERSION: i64 = 3;
 
 /// SQLite stores this number in the file's header. It marks the file as this program's search index.
 const APPLICATION_ID: i64 = 0x6368_6173;

@@ -419,6 +419,27 @@ async fn an_index_that_is_missing_damaged_or_of_another_log_is_made_anew() {
 }
 
 #[tokio::test]
+async fn messages_from_an_index_that_kept_vowel_marks_are_found_without_them() {
+    let mut node = SearchTestStore::start("n1");
+    node.send("שָׁלוֹם").await;
+    assert_eq!(node.find("שלום").await, ["שָׁלוֹם"]);
+    let write_as_version_2 = |dir: &TempDir| {
+        let conn = rusqlite::Connection::open(dir.path().join(index_file::INDEX_FILE)).unwrap();
+        conn.execute_batch(
+            "UPDATE places SET words = replace(words, 'שלום', 'שָׁלוֹם');
+             INSERT INTO docs (docs) VALUES ('delete-all');
+             INSERT INTO docs (rowid, words) SELECT id, words FROM places;
+             PRAGMA user_version = 2",
+        )
+        .unwrap();
+    };
+    let node = node.restart("n1", write_as_version_2).await;
+    for query in ["שלום", "שָׁלוֹם", "שָלום"] {
+        assert_eq!(node.find(query).await, ["שָׁלוֹם"], "{query}");
+    }
+}
+
+#[tokio::test]
 async fn the_search_index_resumes_after_its_writer_was_killed() {
     let mut node = SearchTestStore::start("n1");
     for n in 0..50 {

@@ -62,13 +62,11 @@ fn unicode_words(text: &str) -> Vec<String> {
     words
 }
 
-/// Returns the characters of the text in the form in which searches compare them: without case, accents and
-/// special forms such as ligatures.
+/// Returns the characters of the text in the form in which searches compare them: without case, accents, vowel
+/// marks and special forms such as ligatures.
 fn fold(text: &str) -> impl Iterator<Item = char> {
     let lower = text.nfkd().flat_map(char::to_lowercase);
-    // This range has the accents of Latin, Greek and Cyrillic letters. The combining marks of other writing systems are
-    // kept, because there a mark can be the only difference between two words.
-    let bare = lower.filter(|c| !matches!(c, '\u{300}'..='\u{36f}') && !is_ignored(*c));
+    let bare = lower.filter(|c| !is_optional_mark(*c) && !is_ignored(*c));
     bare.nfc().flat_map(|c| {
         let (one, other) = match c {
             'ς' => ('σ', None),
@@ -77,6 +75,20 @@ fn fold(text: &str) -> impl Iterator<Item = char> {
         };
         std::iter::once(one).chain(other)
     })
+}
+
+/// Returns whether the character is a mark that writers often leave out. The combining marks of other writing systems are
+/// kept, because there a mark can be the only difference between two words.
+fn is_optional_mark(c: char) -> bool {
+    match c {
+        // The accents of Latin, Greek and Cyrillic letters.
+        '\u{300}'..='\u{36f}' => true,
+        // The stroke that lengthens an Arabic letter.
+        '\u{640}' => true,
+        // The vowel marks of Hebrew and Arabic, and the hamza above or below a letter.
+        '\u{590}'..='\u{6ff}' => is_combining_mark(c),
+        _ => false,
+    }
 }
 
 /// Returns whether searches ignore the character, because it is invisible or only changes the character before
@@ -157,6 +169,8 @@ mod tests {
             ("ที่", "ท ี ่"),
             ("한국어 한국", "한국어 한국"),
             ("हिन्दी", "हिन्दी"),
+            ("שָׁלוֹם בֵּית־סֵפֶר", "שלום בית ספר"),
+            ("إِصْلَاحُ الخـــادم", "اصلاح الخادم"),
             ("ok👍🏽!", "ok 👍"),
             ("👩‍💻❤️", "👩 💻 ❤"),
             ("a\0b", "a b"),
