@@ -22,7 +22,8 @@ export function Reactions(props: { message: Message; isUrgent: boolean }): JSX.E
     Object.entries(props.message.reactions).filter(
       ([emoji, names]) => names.length > 0 && emoji !== PIN && !(props.isUrgent && emoji === URGENT_SIGN),
     );
-  const effectOf = (emoji: string) => reactionEffect(state, props.message, emoji);
+  const caption = (emoji: string, names: string[]) =>
+    [names.length, reactionEffect(state, props.message, emoji)].filter(Boolean).join(" · ");
   const mine = (names: string[]) => names.includes(state.me?.name ?? "");
   return (
     <>
@@ -40,13 +41,12 @@ export function Reactions(props: { message: Message; isUrgent: boolean }): JSX.E
                 class={`flex min-h-6.5 items-center gap-1 rounded-full border px-2 py-px text-xs pointer-coarse:min-h-9 ${mine(names) ? "border-accent bg-accent-soft text-accent" : "border-line bg-shade hover:bg-hover"}`}
                 disabled={isArchived(state, state.current)}
                 aria-pressed={mine(names)}
-                aria-label={`${sanitizeLine(emoji)} ${names.length}: ${reactorNames(names, state)}${effectOf(emoji) ? `. ${effectOf(emoji)}` : ""}`}
+                aria-label={`${sanitizeLine(emoji)} ${caption(emoji, names)}: ${reactorNames(names, state)}`}
                 title={reactorNames(names, state)}
                 onClick={() => run(toggleReaction, props.message.id, emoji, newNonce())}
               >
                 <span class="remote emoji max-w-24 truncate">{sanitizeLine(emoji)}</span>
-                <span>{names.length}</span>
-                {effectOf(emoji) && <span>· {effectOf(emoji)}</span>}
+                <span>{caption(emoji, names)}</span>
               </button>
             )}
           </For>
