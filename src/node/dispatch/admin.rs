@@ -1,6 +1,5 @@
 //! The requests `admin_list`, `admin_item` and `admin_change`: checks who may use each list and action, and names its handler.
 
-use chat_protocol::accounts::UserRef;
 use chat_protocol::admin::{
     Action, ChangeReport, FormValue, FormValues, ListName, RowDetails, Table,
 };
@@ -8,16 +7,18 @@ use chat_protocol::{Refusal, UserName, request};
 
 use crate::features::paging::{expectations, rotations, shifts};
 use crate::features::{apps, audit, groups, people, retention, rooms, sign_in, status, team};
-use crate::handler::admin::{Admin, Attempt, Outcome, Query, Stop, invalid, parse_room};
-use crate::handler::{find_person, routes};
+use crate::handler::admin::{
+    Admin, Attempt, Outcome, Query, ShownForm, Stop, describe_forms, invalid, parse_room,
+};
+use crate::handler::routes;
 
 /// A list in a change has at most this many names. Each can take a decision.
 const NAMES_MAX: usize = 1_000;
 
 impl Admin<'_> {
     async fn change(&self, asked: request::AdminChange) -> Result<ChangeReport, Refusal> {
-        let action = asked.change.parse()?;
         let mut values = asked.change;
+        let mut form = ShownForm::take_from(&mut values)?;
         for value in values.0.values_mut() {
             if let FormValue::Names(names) = value {
                 let split = names.iter().flat_map(|list| list.split(',')).map(str::trim);
@@ -27,6 +28,13 @@ impl Admin<'_> {
                     .collect();
             }
         }
+        if let Some(shown) = &mut form
+            && let Some((list, id)) = &shown.row
+        {
+            let row = Box::pin(self.details(*list, id)).await?;
+            shown.merge(&mut values, &row.actions)?;
+        }
+        let action = values.parse()?;
         if !matches!(action, Action::Cover { .. } | Action::Uncover { .. }) {
             self.reject_external()?;
         }
@@ -54,27 +62,30 @@ impl Admin<'_> {
         {
             return Err(invalid(format!("a change takes at most {NAMES_MAX} names")));
         }
-        self.name_people_by_id(&action, &mut values)?;
-        let action = values.parse()?;
-        let is_confirmed = asked.confirm == Some(true);
-        match Box::pin(run(
-            &Attempt {
-                admin: self,
-                values,
-                is_confirmed,
-            },
-            action,
-        ))
-        .await
-        {
+        let mut attempt = Attempt {
+            admin: self,
+            values,
+            form,
+            is_confirmed: asked.confirm == Some(true),
+        };
+        attempt.values = self.name_people_by_id(&action, &attempt)?;
+        match Box::pin(run(&attempt, attempt.values.parse()?)).await {
             Ok(report) => Ok(report),
             Err(Stop::Unconfirmed(report)) => Ok(*report),
-            Err(Stop::Refused(refusal)) => Err(refusal),
+            Err(Stop::Refused(refusal)) => Err(match &attempt.form {
+                Some(form) => form.relabel(refusal),
+                None => refusal,
+            }),
         }
     }
 
     /// Somebody else may take a name between the question and its confirmation.
-    fn name_people_by_id(&self, action: &Action, values: &mut FormValues) -> Result<(), Refusal> {
+    fn name_people_by_id(
+        &self,
+        action: &Action,
+        attempt: &Attempt<'_>,
+    ) -> Result<FormValues, Refusal> {
+        let mut values = attempt.values.clone();
         for (key, value) in &mut values.0 {
             match (action, value) {
                 (_, FormValue::Text(user)) if key == "user" => {
@@ -85,14 +96,13 @@ impl Admin<'_> {
                     *names = team::admin::guest_ids(self, names)?
                 }
                 (Action::ChangeMembers { .. }, FormValue::Names(names)) => {
-                    for name in names {
-                        *name = format!("={}", find_person(self.shared, &UserRef::parse(name)?)?.0);
-                    }
+                    let people = attempt.find_people(key, names)?;
+                    *names = people.iter().map(|(uid, _)| format!("={uid}")).collect();
                 }
                 _ => {}
             }
         }
-        Ok(())
+        Ok(values)
     }
 }
 
@@ -132,7 +142,7 @@ async fn run(attempt: &Attempt<'_>, action: Action) -> Outcome {
         Action::Cover { name, person, from, until, zone } => rotations::covers::add(attempt, &name, &person, &from, &until, &zone).await,
         Action::Uncover { name, number } => rotations::covers::remove(attempt, &name, &number).await,
 
-        Action::CreateApp { name, rooms, kind } => apps::admin::create(attempt, UserName::parse(name.trim())?, &rooms, kind).await,
+        Action::CreateApp { name, rooms, kind } => apps::admin::create(attempt, UserName::parse(name.trim()).map_err(attempt.in_field("name"))?, &rooms, kind).await,
         Action::ReplaceToken { name } => apps::admin::replace(attempt, UserName::parse(&name)?).await,
         Action::ChangeAppRooms { name, add, remove } => apps::admin::change_rooms(attempt, UserName::parse(&name)?, &add, &remove).await,
         Action::RevokeApp { name } => apps::admin::revoke(attempt, &UserName::parse(&name)?).await,
@@ -160,7 +170,7 @@ impl Admin<'_> {
             }
             other => self.check_may_read(other)?,
         }
-        match list {
+        let mut table = match list {
             ListName::People => people::admin::list(self, query).await,
             ListName::Invitations => sign_in::admin::list(self, query),
             ListName::Rooms => rooms::admin::list(self, &query).await,
@@ -170,22 +180,30 @@ impl Admin<'_> {
             ListName::AuditLog => audit::admin::list(self, query),
             ListName::Settings => team::admin::settings(self, &query),
             ListName::Status => status::admin::status(self, &query).await,
-        }
+        }?;
+        describe_forms(&mut table.actions, None);
+        Ok(table)
     }
 
     async fn item(
         &self,
         request::AdminItem { list, id, .. }: request::AdminItem,
     ) -> Result<RowDetails, Refusal> {
+        let mut row = self.details(list, &id).await?;
+        describe_forms(&mut row.actions, Some((list, id)));
+        Ok(row)
+    }
+
+    async fn details(&self, list: ListName, id: &str) -> Result<RowDetails, Refusal> {
         self.check_may_read(list)?;
         match list {
-            ListName::People => people::admin::item(self, &id).await,
-            ListName::Invitations => sign_in::admin::item(self, &id),
-            ListName::Rooms => rooms::admin::item(self, &id).await,
-            ListName::Groups => groups::admin::item(self, &id),
-            ListName::Shifts => shifts::item(self, &id),
-            ListName::Apps => apps::admin::item(self, &id).await,
-            ListName::Settings => team::admin::setting(self, &id),
+            ListName::People => people::admin::item(self, id).await,
+            ListName::Invitations => sign_in::admin::item(self, id),
+            ListName::Rooms => rooms::admin::item(self, id).await,
+            ListName::Groups => groups::admin::item(self, id),
+            ListName::Shifts => shifts::item(self, id),
+            ListName::Apps => apps::admin::item(self, id).await,
+            ListName::Settings => team::admin::setting(self, id),
             ListName::AuditLog | ListName::Status => {
                 Err(invalid("the rows of this list have no details"))
             }

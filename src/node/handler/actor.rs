@@ -44,6 +44,15 @@ impl Actor {
         }
     }
 
+    /// Chooses the advice that the person can follow: only a shell is told of commands and their options.
+    pub(crate) fn advice<T>(&self, in_client: T, at_shell: T) -> T {
+        if self.user.is_some() {
+            in_client
+        } else {
+            at_shell
+        }
+    }
+
     /// Checks that the person has at least this rank.
     ///
     /// # Errors

@@ -73,6 +73,10 @@ pub enum Decision {
     RoleSet {
         role: RoomRole,
     },
+    /// An administrator has created a public room.
+    RoomCreated {
+        room: String,
+    },
     RoomClosed {
         room: String,
     },
@@ -103,6 +107,8 @@ pub enum Decision {
     /// Without a room, in the whole chat or in the private room whose log this is.
     Muted {
         room: Option<String>,
+        #[serde(default)]
+        minutes: u32,
     },
     Unmuted {
         room: Option<String>,
@@ -277,6 +283,7 @@ impl Decision {
                 (RoomRole::Manager, true) => "became the moderator".to_owned(),
                 (RoomRole::Manager, false) => format!("made {user} a moderator"),
             },
+            Decision::RoomCreated { room } => format!("created the room {room}"),
             Decision::RoomClosed { room } => format!("made {room} private"),
             Decision::RoomRenamed { from, to } => {
                 format!("renamed {} to {to}", from.as_deref().unwrap_or("the room"))
@@ -285,7 +292,7 @@ impl Decision {
             Decision::RoomArchived { room, .. } => format!("unarchived {room}"),
             Decision::MessageDeleted => format!("deleted a message of {user}"),
             Decision::Unpinned => format!("removed a pin of {user}"),
-            Decision::Muted { room } => format!("muted {user}{}", place(room)),
+            Decision::Muted { room, .. } => format!("muted {user}{}", place(room)),
             Decision::Unmuted { room } => format!("let {user} write again{}", place(room)),
             Decision::OutgoingWebhookSet { name, room: None } => {
                 format!("ended the outgoing webhook {name}")
@@ -344,7 +351,7 @@ impl Decision {
             Decision::RoomClosed { room } => format!("close {room}"),
             Decision::MessageDeleted => "delete a message".to_owned(),
             Decision::Unpinned => "unpin".to_owned(),
-            Decision::Muted { room } => format!("mute{}", place(room)),
+            Decision::Muted { room, .. } => format!("mute{}", place(room)),
             Decision::Unmuted { room } => format!("end muting{}", place(room)),
             Decision::RetentionSet {
                 place,

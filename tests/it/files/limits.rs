@@ -36,7 +36,7 @@ async fn a_large_file_and_a_used_up_quota_are_refused_before_the_body() {
     assert_eq!(chat.put("a?room=ops&nonce=a", &large, &at_once).status, 413);
     let send = ["--room", "ops", "--file", &chat.write("large", &large)];
     chat.run("send", &chat.node.address(), &send)
-        .assert_error(1, &["not sent", "large", "--file-max"]);
+        .assert_error(1, &["not sent", "large", "the limit is 1 MiB"]);
     ann.say("ops", "still here").await;
 }
 

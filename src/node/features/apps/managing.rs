@@ -308,12 +308,12 @@ pub(super) async fn find_room(
     if shared.room_exists(&name).await? {
         Ok(name)
     } else {
-        Err(Refusal::new(
-            ErrorCode::NoSuchRoom,
-            format!(
-                "there is no room {room}; create it with `chat room create {room}`, or /join {room} in a client"
-            ),
-        ))
+        let advice = actor.advice(
+            "create it first".to_owned(),
+            format!("create it with `chat room create {room}`, or /join {room} in a client"),
+        );
+        let message = format!("there is no room {room}; {advice}");
+        Err(Refusal::new(ErrorCode::NoSuchRoom, message))
     }
 }
 

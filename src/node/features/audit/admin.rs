@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use chat_protocol::admin::FieldKind::{Date, OneOf, Text};
+use chat_protocol::admin::FieldKind::{Date, OneOf, Person};
 use chat_protocol::admin::{Cell, Row, Table};
 use chat_protocol::audit::{AuditRecord, Decision};
 use chat_protocol::dates::parse_time;
 use chat_protocol::times::parse_last_day;
-use chat_protocol::{Refusal, Ts};
+use chat_protocol::{Refusal, Ts, counted};
 
 use super::entries;
 use crate::handler::admin::{Admin, Query, invalid, parse_room};
@@ -30,7 +30,7 @@ const KINDS: [&str; 11] = [
 pub(crate) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal> {
     let mut table = Table::new(COLUMNS);
     table.filters = vec![
-        Text.field("person", "Person"),
+        Person.field("person", "Person"),
         OneOf.field("kind", "Kind").choices(KINDS),
         Date.field("since", "From"),
         Date.field("until", "To"),
@@ -39,11 +39,7 @@ pub(crate) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal
     if room.is_none() {
         admin.require_administrator()?;
     }
-    let person = query
-        .take("person")
-        .map(|name| admin.find_user(&name))
-        .transpose()?
-        .map(|user| user.1.to_string());
+    let person = take_person(admin, &mut query)?;
     let day = |typed: String| {
         parse_time(&typed, &admin.zone, admin.shared.now())
             .ok_or_else(|| invalid(format!("{typed} is not a date such as 2027-03-31")))
@@ -88,6 +84,31 @@ pub(crate) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal
     Ok(table)
 }
 
+/// Returns the user name of the person in the filter. A full name goes on in the words behind `person:`.
+fn take_person(admin: &Admin<'_>, query: &mut Query) -> Result<Option<String>, Refusal> {
+    let Some(at) = query
+        .words
+        .iter()
+        .position(|word| word.starts_with("person:"))
+    else {
+        return Ok(None);
+    };
+    let Some(first) = query.take("person") else {
+        return Ok(None);
+    };
+    let by_user_name = admin.find_user(&first);
+    // A user name wins over a full name of one word.
+    let shortest = at + usize::from(by_user_name.is_ok());
+    for end in (shortest..=query.words.len()).rev() {
+        let typed = format!("{first} {}", query.words[at..end].join(" "));
+        if let Some(uid) = admin.find_by_full_name(typed.trim()) {
+            query.words.drain(at..end);
+            return Ok(Some(admin.shared.named_user(&uid).name));
+        }
+    }
+    Ok(Some(by_user_name?.1.to_string()))
+}
+
 fn concerns(entry: &AuditRecord, name: &String) -> bool {
     entry
         .by
@@ -121,6 +142,12 @@ fn row(entry: &AuditRecord) -> Row {
             "turned on their two-factor authentication".to_owned()
         }
         Decision::Unbanned => format!("unbanned {user}"),
+        Decision::Muted { room, minutes } => {
+            let place = room
+                .as_ref()
+                .map_or(String::new(), |room| format!(" in {room}"));
+            format!("silenced {user}{place} for {}", counted(*minutes, "minute"))
+        }
         Decision::Invited => "created an invitation".to_owned(),
         Decision::SignedOut => format!("signed {user} out on all devices"),
         Decision::AppRoomSet { room, on: true } => format!("added the app {user} to {room}"),
@@ -161,7 +188,7 @@ fn kind(decision: &Decision) -> &'static str {
         D::MessageDeleted | D::Unpinned | D::Muted { .. } | D::Unmuted { .. } => "moderation",
         D::RetentionSet { .. } => "retention",
         D::Ranked { .. } | D::ExternalSet { .. } => "role",
-        D::RoleSet { .. } | D::RoomClosed { .. } | D::RoomRenamed { .. } | D::RoomArchived { .. }
+        D::RoleSet { .. } | D::RoomCreated { .. } | D::RoomClosed { .. } | D::RoomRenamed { .. } | D::RoomArchived { .. }
         | D::ExternalRoomSet { .. } => "room",
         D::AccessSet { .. } | D::SecondFactorRequired { .. } | D::VersionRequired { .. } | D::EverybodySignedOut
         | D::OfflineCopies { .. } | D::TeamExported | D::Restored { .. } | D::TeamStarted { .. } | D::TeamSet { .. } | D::Other => "team",

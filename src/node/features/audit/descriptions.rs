@@ -3,6 +3,7 @@
 use chat_protocol::audit::Decision;
 use chat_protocol::fact::{Change, Fact, TicketPurpose};
 use chat_protocol::names::PRIVATE_PREFIX;
+use chat_protocol::time::MINUTE;
 use chat_protocol::{FIRST_ROOM, RoomName, Ts, Uid};
 use jiff::tz::TimeZone;
 
@@ -40,6 +41,7 @@ pub(super) fn describe(
         } => about(uid, Decision::AppTokenRevoked),
         Change::App { uid, read, .. } => about(uid, Decision::AppTokenMade { reads: *read }),
         Change::RoomRole { uid, role, .. } => about(uid, Decision::RoleSet { role: *role }),
+        Change::RoomCreated { room } => (Decision::RoomCreated { room: named(room) }, None),
         Change::RoomClosed { room } => (Decision::RoomClosed { room: named(room) }, None),
         Change::MessageDeleted { id, .. } => about(&id.uid(), Decision::MessageDeleted),
         Change::Muted { uid, until, room } => {
@@ -47,7 +49,10 @@ pub(super) fn describe(
             let room = room.filter(|room| !room.starts_with(PRIVATE_PREFIX));
             match until.0 {
                 0 => about(uid, Decision::Unmuted { room }),
-                _ => about(uid, Decision::Muted { room }),
+                _ => {
+                    let minutes = until.since(fact.ts).div_duration_f64(MINUTE).round() as u32;
+                    about(uid, Decision::Muted { room, minutes })
+                }
             }
         }
         Change::TicketRevoked { .. } => (Decision::CodeRevoked, None),
@@ -145,7 +150,6 @@ pub(super) fn describe(
         | Change::SignOnLimitKept { .. }
         | Change::SignOnBarred { .. }
         | Change::Lapsed { .. }
-        | Change::RoomCreated { .. }
         | Change::Profile { .. }
         | Change::Picture { .. }
         | Change::NotifySettings { .. }

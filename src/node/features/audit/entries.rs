@@ -36,11 +36,13 @@ pub(super) async fn entries(
     }: request::Audit,
 ) -> Result<answer::Audit, Refusal> {
     let room = room.as_ref();
-    // Programs read this answer, and have never got the use of a code in it.
+    // Programs read this answer, and have never got the use of a code or a new room in it.
     let is_listed = |record: &AuditRecord| {
         !matches!(
             record.decision,
-            Decision::Joined { .. } | Decision::PasswordCodeUsed { .. }
+            Decision::Joined { .. }
+                | Decision::PasswordCodeUsed { .. }
+                | Decision::RoomCreated { .. }
         )
     };
     let (records, more) = page(shared, actor, before, limit, room, is_listed)?;

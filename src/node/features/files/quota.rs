@@ -66,7 +66,7 @@ impl Quotas {
                 Payer::Address(_) => "the people at your address",
             };
             let message = format!(
-                "{who} may upload {} a day (--files-per-day), and have {} left",
+                "{who} may upload {} a day, and have {} left",
                 ByteSize(per_day),
                 ByteSize(per_day.saturating_sub(day.bytes))
             );

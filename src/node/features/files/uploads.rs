@@ -67,12 +67,12 @@ impl Files {
     ) -> Result<Upload, Refusal> {
         let settings = self.settings();
         if settings.max == 0 {
-            let message = "uploads are turned off in this chat (--file-max is 0)";
+            let message = "uploads are turned off in this chat";
             return Err(Refusal::new(ErrorCode::Forbidden, message));
         }
         if size > settings.max {
             let message = format!(
-                "the file is too large: it has {size} bytes, and the limit is {} (--file-max)",
+                "the file is too large: the limit is {}",
                 ByteSize(settings.max)
             );
             return Err(Refusal::new(ErrorCode::LineTooLong, message));

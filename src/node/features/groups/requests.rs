@@ -1,5 +1,7 @@
 //! The requests `groups` and `set_group`.
 
+use std::collections::BTreeSet;
+
 use chat_markup::{fold_name, group_words};
 use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::on_call::Rotation;
@@ -8,7 +10,7 @@ use chat_protocol::requests::Group;
 use chat_protocol::{ErrorCode, Refusal, Uid, UserName, answer, request};
 
 use crate::features::mentions;
-use crate::handler::{Actor, find_person, find_recipient};
+use crate::handler::{Actor, find_person, find_recipient, forbidden};
 use crate::shared::Shared;
 
 /// With these limits, all groups fit into one frame.
@@ -31,9 +33,9 @@ pub(super) async fn set(
     actor.require(Rank::Administrator, "change groups")?;
     let name = UserName::parse(name.strip_prefix('@').unwrap_or(&name))?.to_string();
     if users.is_empty() {
-        check_not_needed(shared, &name)?;
+        check_not_needed(shared, actor, &name)?;
     }
-    check_not_rotating(shared, &name)?;
+    check_not_rotating(shared, actor, &name)?;
     if users.len() > MEMBERS_MAX {
         return Err(Refusal::field(
             "users",
@@ -41,8 +43,9 @@ pub(super) async fn set(
         ));
     }
     let (mut members, banned) = find_members(shared, &users)?;
-    members.sort_unstable();
-    members.dedup();
+    // The members keep their order, because a rotation begins with it.
+    let mut distinct = BTreeSet::new();
+    members.retain(|uid| distinct.insert(uid.clone()));
     let now = chat_protocol::Ts(i64::MAX);
     let (present, groups) = shared.accounts.read(|accounts| {
         (
@@ -62,8 +65,8 @@ pub(super) async fn set(
     {
         warnings.extend(device_warnings(shared, &members));
     }
-    // A job of cron may set the same members every minute.
-    if members != present {
+    // A job of cron may set the same members every minute, in any order.
+    if distinct != BTreeSet::from_iter(present) {
         let change = Change::Group {
             name,
             members,
@@ -77,7 +80,11 @@ pub(super) async fn set(
     })
 }
 
-pub(super) fn check_not_rotating(shared: &Shared, name: &str) -> Result<(), Refusal> {
+pub(super) fn check_not_rotating(
+    shared: &Shared,
+    actor: &Actor,
+    name: &str,
+) -> Result<(), Refusal> {
     let name = name.trim().trim_start_matches('@');
     if !shared
         .accounts
@@ -85,17 +92,18 @@ pub(super) fn check_not_rotating(shared: &Shared, name: &str) -> Result<(), Refu
     {
         return Ok(());
     }
-    Err(Refusal::new(
-        ErrorCode::Forbidden,
+    let advice = actor.advice(
+        "To put somebody else on call, add a cover with /oncall. To change its people, choose Rotate".to_owned(),
         format!(
-            "@{name} rotates. To put somebody else on call, use /oncall or `chat group cover {name} PERSON`. \
+            "To put somebody else on call, use /oncall or `chat group cover {name} PERSON`. \
              To end the rotation, run `chat group rotate {name} off`"
         ),
-    ))
+    );
+    Err(forbidden(format!("@{name} rotates. {advice}")))
 }
 
 /// Fails if a rotation passes pages to the group, now or in a planned change.
-pub(super) fn check_not_needed(shared: &Shared, name: &str) -> Result<(), Refusal> {
+pub(super) fn check_not_needed(shared: &Shared, actor: &Actor, name: &str) -> Result<(), Refusal> {
     let name = name.trim().trim_start_matches('@');
     let key = fold_name(name);
     let now = shared.now();
@@ -111,13 +119,14 @@ pub(super) fn check_not_needed(shared: &Shared, name: &str) -> Result<(), Refusa
     if users.is_empty() {
         return Ok(());
     }
-    Err(Refusal::new(
-        ErrorCode::Forbidden,
-        format!(
-            "@{name} cannot be deleted, because it gets pages from @{}. First change --then or --otherwise there, with `chat group rotate`",
-            users.join(", @")
-        ),
-    ))
+    let advice = actor.advice(
+        "First change \"Escalate to\" or \"On call at other times\" there, under Rotate",
+        "First change --then or --otherwise there, with `chat group rotate`",
+    );
+    Err(forbidden(format!(
+        "@{name} cannot be deleted, because it gets pages from @{}. {advice}",
+        users.join(", @")
+    )))
 }
 
 pub(crate) fn device_warnings(shared: &Shared, people: &[Uid]) -> Vec<String> {

@@ -31,7 +31,7 @@ use std::sync::Arc;
 pub(crate) use self::directory::find_users;
 use self::external_members::requests;
 pub(crate) use self::external_members::requests::{
-    check_no_externals, find_external_rooms, invite_external, set_external,
+    check_no_externals, find_rooms_to_add, invite_external, set_external,
 };
 pub(crate) use self::external_members::{
     announce_externals, apply_end_dates, check_external_possible, external_room_change,

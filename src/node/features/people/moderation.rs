@@ -128,7 +128,7 @@ pub(super) async fn set_ban(
         )));
     }
     if !on {
-        requests::check_may_return(shared, &uid, &name)?;
+        requests::check_may_return(shared, actor, &uid, &name)?;
     }
     let (mut changes, invitations) = if on {
         removal_endings(shared, Occasion::Ban, &uid)

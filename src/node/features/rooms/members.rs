@@ -154,7 +154,7 @@ pub(super) fn check_may_add(context: &RequestContext, other: &Uid) -> Result<(),
         |accounts: &Accounts| accounts.is_guest(&context.user.uid) && !accounts.is_guest(other);
     if context.shared.accounts.read(is_stranger) {
         let message =
-            "set a password first: a guest cannot add members to a room or a conversation";
+            "set a password first: a guest can add only other guests to a room or a conversation";
         Err(Refusal::new(ErrorCode::Forbidden, message))
     } else {
         Ok(())

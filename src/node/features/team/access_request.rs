@@ -38,7 +38,7 @@ pub(super) async fn set_access(
 ) -> Result<Either<answer::Access, answer::Ok>, Refusal> {
     actor.require(Rank::Owner, "make the chat invite-only or open")?;
     if access != Access::Closed {
-        people::check_no_externals(shared)?;
+        people::check_no_externals(shared, actor)?;
     }
     let kept = keep.iter().map(|user| Ok(find_user(shared, user)?.0));
     let mut kept = kept.collect::<Result<Vec<Uid>, Refusal>>()?;

@@ -62,7 +62,7 @@ pub(super) async fn set(
 }
 
 /// Checks that everybody can enter the rooms. Leaves out repeats and the lobby, in which everybody lands anyway.
-fn open_rooms(shared: &Shared, rooms: Vec<RoomRef>) -> Result<Vec<RoomName>, Refusal> {
+pub(super) fn open_rooms(shared: &Shared, rooms: Vec<RoomRef>) -> Result<Vec<RoomName>, Refusal> {
     let mut names = Vec::new();
     for room in rooms {
         let RoomRef::Room(name) = room else {

@@ -7,7 +7,8 @@ use chat_protocol::fact::Rank;
 use chat_protocol::times::parse_last_day;
 use chat_protocol::{Refusal, RoomRef, Ts, Uid, UserName};
 
-use super::{Admin, invalid, parse_room};
+use super::forms::with_label;
+use super::{Admin, ShownForm, invalid, parse_room};
 use crate::handler::find_users::find_person;
 use crate::handler::refusals::not_secure;
 
@@ -15,6 +16,8 @@ use crate::handler::refusals::not_secure;
 pub(crate) struct Attempt<'a> {
     pub admin: &'a Admin<'a>,
     pub(crate) values: FormValues,
+    /// `None` if the change comes from a command.
+    pub(crate) form: Option<ShownForm>,
     pub(crate) is_confirmed: bool,
 }
 
@@ -48,15 +51,36 @@ impl Attempt<'_> {
         if self.is_confirmed {
             return Ok(());
         }
+        let mut change = self.values.clone();
+        if let Some(form) = &self.form {
+            form.put_into(&mut change);
+        }
         let question = Some(Question {
             button: button.to_owned(),
             severe,
-            change: self.values.clone(),
+            change,
         });
         Err(Stop::Unconfirmed(Box::new(ChangeReport {
             question,
             ..report(effects)
         })))
+    }
+
+    /// Returns a function that begins an error with the label of the field that has caused it, if the change comes from a form.
+    pub(crate) fn in_field(&self, key: &str) -> impl Fn(Refusal) -> Refusal {
+        let label = self.form.as_ref().and_then(|form| form.label_of(key));
+        move |refusal| match label {
+            Some(label) if !refusal.code.is_passing() => with_label(label, refusal),
+            _ => refusal,
+        }
+    }
+
+    /// Returns the name by which the user knows a field: its label in a form, or else the command's option.
+    pub(crate) fn field_name(&self, key: &str) -> String {
+        match self.form.as_ref().and_then(|form| form.label_of(key)) {
+            Some(label) => format!("\"{label}\""),
+            None => format!("--{key}"),
+        }
     }
 
     pub(crate) fn target(&self, user: &str) -> Result<Target, Refusal> {
@@ -78,11 +102,17 @@ impl Attempt<'_> {
         }
     }
 
-    pub(crate) fn find_people(&self, typed: &[String]) -> Result<Vec<(Uid, UserName)>, Refusal> {
+    /// `key` is that of the field with the names.
+    pub(crate) fn find_people(
+        &self,
+        key: &str,
+        typed: &[String],
+    ) -> Result<Vec<(Uid, UserName)>, Refusal> {
         typed
             .iter()
             .map(|name| find_person(self.admin.shared, &UserRef::parse(name)?))
-            .collect()
+            .collect::<Result<_, _>>()
+            .map_err(self.in_field(key))
     }
 
     /// Call it before a change that answers with a credential.

@@ -1,7 +1,9 @@
 //! Chooses the rows of one page. A word of the filter matches any part of a text, and `key:value` a whole word of one column.
+//! A time of day such as `11:32` also matches the times, in the viewer's zone.
 
 use chat_protocol::admin::{Cell, ROWS_MAX, Row, Table};
 use chat_protocol::{Refusal, request};
+use jiff::tz::TimeZone;
 
 use super::invalid;
 use crate::handler::pagination;
@@ -17,10 +19,14 @@ pub(crate) struct Query {
     pub words: Vec<String>,
     pub after: Option<String>,
     pub limit: usize,
+    zone: TimeZone,
 }
 
-/// The words, each with the index of its column if it names one.
-pub(crate) struct Filter(Vec<(Option<usize>, String)>);
+pub(crate) struct Filter {
+    /// Each word has the index of its column, if it names one.
+    words: Vec<(Option<usize>, String)>,
+    zone: TimeZone,
+}
 
 impl Query {
     pub(crate) fn new(asked: request::AdminList) -> Result<Query, Refusal> {
@@ -41,6 +47,7 @@ impl Query {
             words,
             after: asked.after,
             limit: asked.limit.unwrap_or(ROWS_DEFAULT).clamp(1, ROWS_MAX) as usize,
+            zone: asked.zone.unwrap_or_default().resolve(),
         })
     }
 
@@ -57,10 +64,9 @@ impl Query {
     pub(crate) fn filter(&self, table: &Table) -> Result<Filter, Refusal> {
         let mut words = Vec::new();
         for word in &self.words {
-            let Some((key, value)) = word
-                .split_once(':')
-                .filter(|(key, value)| !key.contains('.') && !value.starts_with('/'))
-            else {
+            let Some((key, value)) = word.split_once(':').filter(|(key, value)| {
+                !key.contains('.') && !value.starts_with('/') && !is_time_of_day(word)
+            }) else {
                 words.push((None, word.trim_start_matches(['#', '@']).to_owned()));
                 continue;
             };
@@ -98,7 +104,10 @@ impl Query {
                 value.trim_start_matches(['#', '@']).to_owned(),
             ));
         }
-        Ok(Filter(words))
+        Ok(Filter {
+            words,
+            zone: self.zone.clone(),
+        })
     }
 
     /// Fills the table with the matching rows, in the order of their unique keys, and returns their items. It builds only as
@@ -128,16 +137,25 @@ impl Query {
 impl Filter {
     pub(crate) fn matches(&self, row: &Row) -> bool {
         let text = |cell: &Cell| cell.display(|_| String::new()).to_lowercase();
-        self.0.iter().all(|(column, word)| match column {
+        self.words.iter().all(|(column, word)| match column {
             Some(at) => {
                 word.is_empty()
                     || text(&row.cells[*at])
                         .split([' ', ',', ':'])
                         .any(|part| part == word || part.strip_prefix('&') == Some(word))
             }
-            None => row.cells.iter().any(|cell| text(cell).contains(word)),
+            None => row.cells.iter().any(|cell| match cell {
+                Cell::Time { time } if is_time_of_day(word) => {
+                    time.format(&self.zone, "%H:%M") == format!("{word:0>5}")
+                }
+                _ => text(cell).contains(word),
+            }),
         })
     }
+}
+
+fn is_time_of_day(word: &str) -> bool {
+    word.contains(':') && word.chars().all(|c| c.is_ascii_digit() || c == ':')
 }
 
 #[cfg(test)]
@@ -180,6 +198,23 @@ mod tests {
     fn the_colon_of_a_url_or_a_port_names_no_column() {
         assert_eq!(found("https://a.example").unwrap(), ["pager"]);
         assert_eq!(found("b.example:8080").unwrap(), ["Cron"]);
+    }
+
+    #[test]
+    fn a_time_of_day_matches_the_times() {
+        let row = Row {
+            id: None,
+            cells: vec![Cell::time(chat_protocol::Ts((9 * 60 + 32) * 60_000_000))],
+        };
+        for (filter, expected) in [
+            ("09:32", true),
+            ("9:32", true),
+            ("9:33", false),
+            ("32", false),
+        ] {
+            let words = query(filter).unwrap().filter(&Table::default()).unwrap();
+            assert_eq!(words.matches(&row), expected, "{filter}");
+        }
     }
 
     #[test]

@@ -20,8 +20,14 @@ pub(crate) fn retention_text(days: Option<u32>) -> String {
     days.map_or_else(|| "forever".to_owned(), |days| counted(days, "day"))
 }
 
+/// Returns the value for [`retention_field`].
+pub(crate) fn retention_days(days: Option<u32>) -> String {
+    days.map_or_else(|| "forever".to_owned(), |days| days.to_string())
+}
+
 pub(crate) fn retention_field() -> FormField {
     FieldKind::Text
         .field("days", "Days to keep messages")
         .hint("A number such as 90, or forever")
+        .choices(["forever"])
 }

@@ -1,14 +1,17 @@
-//! The tools for the administration's lists (`lists`, `filter`) and changes (`changes`). Each feature has its own in `admin`.
+//! The tools for the administration's lists (`lists`, `filter`) and changes (`changes`, `forms`). Each feature has its own in `admin`.
 //!
 //! A change adds the question and the words; the handlers of the single requests still decide what is allowed. Reading a list
 //! changes nothing, and no list contains a credential.
 
 mod changes;
 mod filter;
+mod forms;
 mod lists;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use chat_markup::fold_name;
 use chat_protocol::accounts::UserRef;
 use chat_protocol::admin::ClientZone;
 use chat_protocol::fact::Rank;
@@ -20,7 +23,10 @@ pub(crate) use self::changes::{
     unconfirmed_line, with_link,
 };
 pub(crate) use self::filter::Query;
-pub(crate) use self::lists::{PRIVATE_ROOMS_NOTE, retention_field, retention_text, some_names};
+pub(crate) use self::forms::{ShownForm, describe_forms};
+pub(crate) use self::lists::{
+    PRIVATE_ROOMS_NOTE, retention_days, retention_field, retention_text, some_names,
+};
 use super::actor::Actor;
 use super::call::Acting;
 use super::context::RequestContext;
@@ -107,6 +113,23 @@ impl Admin<'_> {
         let user = UserRef::parse(typed.trim())?;
         let imported = || find_imported(self.shared, &user).map(|person| (person.uid, person.name));
         find_user(self.shared, &user).or_else(|unknown| imported().map_err(|_| unknown))
+    }
+
+    /// Finds the only person with this full name, among those whom the viewer may know.
+    pub(crate) fn find_by_full_name(&self, typed: &str) -> Option<Uid> {
+        let mut found = self.shared.accounts.read(|accounts| {
+            let similar = accounts.users_with_prefix(typed);
+            let equal =
+                similar.filter(|uid| fold_name(&accounts.full_name(uid)) == fold_name(typed));
+            BTreeSet::from_iter(equal.cloned())
+        });
+        found.retain(|uid| self.may_know(uid));
+        found.pop_first().filter(|_| found.is_empty())
+    }
+
+    pub(crate) fn may_know(&self, other: &Uid) -> bool {
+        let viewer = self.actor.uid();
+        viewer.is_none_or(|uid| self.shared.access().may_know(uid, other))
     }
 
     /// The words for a shell have a space, so no user can have them as a name.

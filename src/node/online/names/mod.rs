@@ -241,7 +241,13 @@ impl Names {
         presence: &Presence,
         now: Ts,
     ) -> Result<(), Refusal> {
-        self.check_free_for(uid.into(), name, presence, now)
+        let checked = self.check_free_for(uid.into(), name, presence, now);
+        // This user is not signing in, so the advice on how to sign in does not apply.
+        checked.map_err(|taken| {
+            let free = taken.suggestion.as_deref().unwrap_or_default();
+            let message = format!("the name {name} is taken; {free} is free");
+            Refusal { message, ..taken }
+        })
     }
 
     /// Checks that the user's name is still free. Somebody else can take it during a brief session (for a message or

@@ -33,10 +33,17 @@ pub(crate) fn existing(
         .ok_or_else(|| invalid(format!("there is no app or incoming webhook {name}")))
 }
 
-async fn find_rooms(attempt: &Attempt<'_>, typed: &[String]) -> Result<Vec<RoomName>, Refusal> {
+/// `key` is that of the field with the rooms.
+async fn find_rooms(
+    attempt: &Attempt<'_>,
+    key: &str,
+    typed: &[String],
+) -> Result<Vec<RoomName>, Refusal> {
     let mut rooms = Vec::new();
-    for room in parse_rooms(typed)? {
-        let name = managing::find_room(attempt.admin.shared, attempt.admin.actor, &room).await?;
+    for room in parse_rooms(typed).map_err(attempt.in_field(key))? {
+        let name = managing::find_room(attempt.admin.shared, attempt.admin.actor, &room)
+            .await
+            .map_err(attempt.in_field(key))?;
         rooms.extend((!rooms.contains(&name)).then_some(name));
     }
     Ok(rooms)
@@ -58,7 +65,7 @@ pub(crate) async fn create(
 ) -> Outcome {
     let Admin { shared, actor, .. } = attempt.admin;
     attempt.require_secure()?;
-    let found = find_rooms(attempt, rooms).await?;
+    let found = find_rooms(attempt, "rooms", rooms).await?;
     if found.is_empty() {
         return Err(invalid(format!("name at least one room for {name}")).into());
     }
@@ -131,8 +138,8 @@ pub(crate) async fn change_rooms(
 ) -> Outcome {
     let Admin { shared, actor, .. } = attempt.admin;
     let (uid, app) = existing(attempt, &name)?;
-    let mut added = find_rooms(attempt, add).await?;
-    let mut removed = find_rooms(attempt, remove).await?;
+    let mut added = find_rooms(attempt, "add", add).await?;
+    let mut removed = find_rooms(attempt, "remove", remove).await?;
     if added.iter().any(|room| removed.contains(room)) {
         return Err(invalid("a room cannot be both added and removed").into());
     }

@@ -1,18 +1,21 @@
 //! Sets the members of a group, or deletes it.
 
+use std::collections::BTreeSet;
+
 use chat_protocol::accounts::UserRef;
 use chat_protocol::requests::Group;
-use chat_protocol::{Uid, request};
+use chat_protocol::{Uid, UserName, request};
 
 use super::list::find_group;
 use crate::features::groups::requests;
 use crate::handler::admin::{Attempt, Outcome, invalid, report};
 
 pub(crate) async fn set(attempt: &Attempt<'_>, name: &str, members: &[String]) -> Outcome {
-    requests::check_not_rotating(attempt.admin.shared, name)?;
+    UserName::parse(name.trim().trim_start_matches('@')).map_err(attempt.in_field("name"))?;
+    requests::check_not_rotating(attempt.admin.shared, attempt.admin.actor, name)?;
     let members = Vec::from_iter(
         attempt
-            .find_people(members)?
+            .find_people("members", members)?
             .into_iter()
             .map(|person| person.0),
     );
@@ -41,9 +44,9 @@ pub(crate) async fn change(
     add: &[String],
     remove: &[String],
 ) -> Outcome {
-    requests::check_not_rotating(attempt.admin.shared, name)?;
-    let added = attempt.find_people(add)?;
-    let removed = attempt.find_people(remove)?;
+    requests::check_not_rotating(attempt.admin.shared, attempt.admin.actor, name)?;
+    let added = attempt.find_people("add", add)?;
+    let removed = attempt.find_people("remove", remove)?;
     // Without this lock, two changes of one group could overwrite each other.
     let _alone = attempt.admin.shared.exclusive_change.lock().await;
     let present = find_group(attempt.admin, name)?
@@ -58,8 +61,8 @@ pub(crate) async fn change(
 
 pub(crate) async fn delete(attempt: &Attempt<'_>, name: &str) -> Outcome {
     let group = find_group(attempt.admin, name)?;
-    requests::check_not_needed(attempt.admin.shared, name)?;
-    requests::check_not_rotating(attempt.admin.shared, name)?;
+    requests::check_not_needed(attempt.admin.shared, attempt.admin.actor, name)?;
+    requests::check_not_rotating(attempt.admin.shared, attempt.admin.actor, name)?;
     attempt.confirm(
         "Delete group",
         &format!(
@@ -82,8 +85,9 @@ async fn store(attempt: &Attempt<'_>, name: &str, mut members: Vec<Uid>) -> Outc
             invalid("a group needs at least one member. To get rid of a group, delete it").into(),
         );
     }
-    members.sort_unstable();
-    members.dedup();
+    // A person who is added again must not count twice for the group's size.
+    let mut distinct = BTreeSet::new();
+    members.retain(|uid| distinct.insert(uid.clone()));
     let change = request::SetGroup {
         name: name.trim().to_owned(),
         users: members.into_iter().map(UserRef::Uid).collect(),

@@ -23,11 +23,13 @@ pub(crate) async fn expect(
     }
     let shared = attempt.admin.shared;
     let (uid, app) = existing(attempt, name)?;
-    let every_s = parse_seconds(every).ok_or_else(|| {
-        invalid(format!(
-            "cannot read the time {every}. Write one such as 5m or 25h, or off"
-        ))
-    })?;
+    let every_s = parse_seconds(every)
+        .ok_or_else(|| {
+            invalid(format!(
+                "cannot read the time {every}. Write one such as 5m or 25h, or off"
+            ))
+        })
+        .map_err(attempt.in_field("every"))?;
     let room = RoomKey::Room(
         app.rooms
             .first()
@@ -48,7 +50,8 @@ pub(crate) async fn expect(
     }
     if !(1..=MEMBERS_MAX).contains(&names.len()) {
         return Err(invalid(format!(
-            "name 1 to {MEMBERS_MAX} groups or people to page, as in --urgent oncall"
+            "name 1 to {MEMBERS_MAX} groups or people to page, such as oncall, in {}",
+            attempt.field_name("urgent")
         ))
         .into());
     }
@@ -60,10 +63,8 @@ pub(crate) async fn expect(
         )
     };
     if let Some([wrong]) = names.chunks(1).find(|chunk| paged(chunk).is_empty()) {
-        return Err(invalid(format!(
-            "no person or group named {wrong} can read the room of {name}"
-        ))
-        .into());
+        let message = format!("no person or group named {wrong} can read the room of {name}");
+        return Err(attempt.in_field("urgent")(invalid(message)).into());
     }
     let to = shared.paging().addressees(names.clone());
     let expected = Expectation {

@@ -39,7 +39,13 @@ impl Admin<'_> {
         }
         let name = find_group(self, typed)?.name;
         let rotation = roster.schedule().rotation().cloned().ok_or_else(|| {
-            invalid(format!("@{name} has no rotation. An administrator starts one with `chat group rotate {name} PERSON…`"))
+            let how = self.actor.advice(
+                "under Groups".to_owned(),
+                format!("with `chat group rotate {name} PERSON…`"),
+            );
+            invalid(format!(
+                "@{name} has no rotation. An administrator starts one {how}"
+            ))
         })?;
         Ok(Rotating {
             name,
@@ -50,11 +56,6 @@ impl Admin<'_> {
 
     pub(crate) fn may_cover(&self, group: &Rotating) -> bool {
         self.require_administrator().is_ok() || self.takes_part(group.schedule())
-    }
-
-    pub(crate) fn may_know(&self, other: &Uid) -> bool {
-        let viewer = self.actor.uid();
-        viewer.is_none_or(|uid| self.shared.access().may_know(uid, other))
     }
 
     /// An external member does not learn the names of people who do not exist for them.

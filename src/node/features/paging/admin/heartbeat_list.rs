@@ -64,7 +64,8 @@ pub(crate) fn form(admin: &Admin<'_>, app: &Uid, name: String) -> Form {
     )
     .with(
         Text.field("every", "Page after a silence of")
-            .hint("Such as 5m, or 25h for a nightly job, or off"),
+            .hint("Such as 5m, or 25h for a nightly job, or off")
+            .choices(["off"]),
     )
     .with(
         Text.field("urgent", "Groups or people to page")

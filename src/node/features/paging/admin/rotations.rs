@@ -3,9 +3,6 @@
 pub(crate) mod covers;
 mod links;
 
-use std::collections::BTreeSet;
-
-use chat_markup::fold_name;
 use chat_protocol::accounts::UserRef;
 use chat_protocol::fact::Change;
 use chat_protocol::fact::on_call::{Rotation, ScheduleChange, ScheduleEdit};
@@ -70,14 +67,15 @@ pub(crate) async fn rotate(
     let schedule = present.schedule();
     let people = match schedule.rotation() {
         Some(rotation) if people.is_empty() => rotation.people.clone(),
-        _ => find_list(attempt, people)?,
+        _ => find_list(attempt, people).map_err(attempt.in_field("people"))?,
     };
     let planned = schedule
         .rotation()
         .filter(|rotation| rotation.start > now && schedule.rotation_at(now).is_some());
     if let Some(planned) = planned.filter(|_| options.from.trim().is_empty()) {
         let start = schedule.format_time(planned.start);
-        return Err(invalid(format!("another rotation is planned for {start}. Give the time of the first shift (--from), which replaces that plan")).into());
+        let from = attempt.field_name("from");
+        return Err(invalid(format!("another rotation is planned for {start}. Give the time of the first shift ({from}), which replaces that plan")).into());
     }
     let rotation = new_rotation(attempt, schedule, people, members, options)?;
     let edit = ScheduleEdit::Rotate(rotation.clone());
@@ -91,7 +89,7 @@ pub(crate) async fn rotate(
     if schedule.rotation() == Some(&group.rotation) {
         return Ok(unchanged(attempt.admin.summary(&group)));
     }
-    links::check(attempt.admin, &group)?;
+    links::check(attempt, &group)?;
     let linked = Vec::from_iter(group.rotation.linked_groups().map(str::to_owned));
     let effects = preview(attempt.admin, &group);
     attempt.confirm("Rotate", &effects)?;
@@ -170,16 +168,7 @@ fn find_member(attempt: &Attempt<'_>, typed: &str) -> Result<Uid, Refusal> {
     let by_name = UserRef::parse(typed)
         .and_then(|user| find_person(admin.shared, &user))
         .map(|(uid, _)| uid);
-    let by_full_name = || {
-        let mut found = admin.shared.accounts.read(|accounts| {
-            let similar = accounts.users_with_prefix(typed);
-            let equal =
-                similar.filter(|uid| fold_name(&accounts.full_name(uid)) == fold_name(typed));
-            BTreeSet::from_iter(equal.cloned())
-        });
-        found.retain(|uid| admin.may_know(uid));
-        found.pop_first().filter(|_| found.is_empty())
-    };
+    let by_full_name = || admin.find_by_full_name(typed);
     let found = match by_name {
         Ok(uid) if admin.may_know(&uid) => Ok(uid),
         Err(unknown) if !admin.is_external() => by_full_name().ok_or(unknown),
@@ -207,7 +196,8 @@ fn new_rotation(
                 invalid(format!(
                     "a shift lasts 1 to {DAYS_MAX} whole days, such as 1d or 7d, and not {every}"
                 ))
-            })?
+            })
+            .map_err(attempt.in_field("every"))?
             / DAY_S,
     };
     let escalate_s = match typed.escalate.trim() {
@@ -220,7 +210,8 @@ fn new_rotation(
                     invalid(format!(
                         "escalation takes a time under an hour, such as 10m, or off, and not {wait}"
                     ))
-                })?,
+                })
+                .map_err(attempt.in_field("escalate"))?,
         ),
     };
     let own_zone = zone_name(&attempt.admin.zone);
@@ -231,7 +222,7 @@ fn new_rotation(
             .ok_or_else(|| invalid("name the time zone, such as Europe/Berlin"))?,
         zone => zone,
     };
-    let zone = parse_zone(zone)?;
+    let zone = parse_zone(zone).map_err(attempt.in_field("zone"))?;
     let kept = old.filter(|_| typed.from.trim().is_empty());
     let present = schedule
         .period_at(now)
@@ -240,7 +231,9 @@ fn new_rotation(
         // With another length, the handovers count from the present shift.
         (Some(old), Some(present)) if old.days != days => present.local_start,
         (Some(old), _) => old.from.parse().unwrap_or_default(),
-        (None, _) => local_start(typed.from.trim(), &zone, now)?,
+        (None, _) => {
+            local_start(typed.from.trim(), &zone, now).map_err(attempt.in_field("from"))?
+        }
     };
     let members_before = match old {
         Some(old) => old.members_before.clone(),
@@ -258,8 +251,8 @@ fn new_rotation(
         zone: zone_name(&zone).unwrap_or_else(|| "UTC".to_owned()),
         escalate_s,
         members_before,
-        then: links::then(attempt.admin, old, typed)?,
-        hours: links::hours(attempt.admin, old, typed)?,
+        then: links::then(attempt, old, typed)?,
+        hours: links::hours(attempt, old, typed)?,
     };
     if present.is_some() {
         // In another zone, the first shift may begin later.

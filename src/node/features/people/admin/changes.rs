@@ -25,13 +25,15 @@ pub(crate) async fn rename(
 ) -> Outcome {
     let Admin { shared, actor, .. } = attempt.admin;
     let old = &target.name;
-    let new = UserName::parse(typed.trim())?;
+    let new = UserName::parse(typed.trim()).map_err(attempt.in_field("name"))?;
     if new == *old {
         return Ok(unchanged(format!("{old} has that name already")));
     }
     let is_own = actor.uid() == Some(&target.uid);
     let keeps = !frees_old_name && !is_own && target.rank > Rank::Guest;
-    names::rename(shared, actor, new.clone(), Some(&target.user()), keeps).await?;
+    names::rename(shared, actor, new.clone(), Some(&target.user()), keeps)
+        .await
+        .map_err(attempt.in_field("name"))?;
     Ok(report(format!(
         "Renamed {old} to {new}. The old name {}.",
         if keeps {
@@ -212,7 +214,8 @@ pub(crate) async fn silence(
     let Admin { shared, actor, .. } = attempt.admin;
     let name = &target.name;
     let minutes = parse_minutes(minutes)
-        .ok_or_else(|| invalid("write the minutes as a number, or a time such as 2h"))?;
+        .ok_or_else(|| invalid("write the minutes as a number, or a time such as 2h"))
+        .map_err(attempt.in_field("minutes"))?;
     let now = shared.now();
     if minutes == 0
         && !shared
@@ -231,7 +234,7 @@ pub(crate) async fn silence(
         user: target.user(),
         minutes,
         room: None,
-        why: parse_reason(reason)?,
+        why: parse_reason(reason).map_err(attempt.in_field("reason"))?,
     };
     muting::mute(shared, actor, mute).await?;
     Ok(report(match minutes {

@@ -226,6 +226,7 @@ pub(crate) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refu
                     admin,
                     accounts,
                     &uid,
+                    name.as_str(),
                     accounts.muted_until(&uid, None, now).is_some(),
                 ),
             ]
@@ -253,22 +254,24 @@ fn role_forms(
             },
         )
     };
-    let external = |label| {
+    let external = |label, until| {
         Form::new(
             label,
             &Action::SetExternal {
                 user: format!("={uid}"),
                 add: Vec::new(),
                 remove: Vec::new(),
-                until: String::new(),
+                until,
             },
         )
     };
+    let end = accounts.external(uid).and_then(|external| external.until);
+    let end = end.map_or_else(|| "never".to_owned(), |end| admin.format_day(end));
     let last_day = Date.field("until", "Last day").choices(["never"]);
     match (rooms, accounts.rank(uid)) {
         (Some(rooms), _) => vec![
-            external("Change last day").with(last_day),
-            external("Change rooms")
+            external("Change last day", end).with(last_day),
+            external("Change rooms", String::new())
                 .with(Rooms.field("add", "Add rooms"))
                 .with(SomeOf.field("remove", "Remove rooms").choices(rooms)),
             role("Make full member", Rank::Member),
@@ -279,7 +282,7 @@ fn role_forms(
                 .then(|| role("Make administrator", Rank::Administrator));
             promotion
                 .into_iter()
-                .chain([external("Make external")
+                .chain([external("Make external", String::new())
                     .with(Rooms.field("add", "Rooms that they keep"))
                     .with(last_day)])
                 .collect()
@@ -292,6 +295,7 @@ fn account_forms(
     admin: &Admin<'_>,
     accounts: &Accounts,
     uid: &Uid,
+    name: &str,
     is_silenced: bool,
 ) -> Vec<Form> {
     let user = || format!("={uid}");
@@ -313,7 +317,7 @@ fn account_forms(
     if !accounts.is_removed(uid) && !is_unclaimed(accounts, uid) {
         let rename = Action::RenameUser {
             user: user(),
-            name: String::new(),
+            name: name.to_owned(),
             free_old_name: false,
         };
         forms.extend([

@@ -84,12 +84,14 @@ pub(crate) async fn set_external(
 ) -> Outcome {
     let Admin { shared, actor, .. } = attempt.admin;
     let name = &target.name;
-    let until = attempt.last_day(until)?;
-    let added = parse_rooms(add)?;
-    let removed = parse_rooms(remove)?;
+    let until = attempt.last_day(until).map_err(attempt.in_field("until"))?;
+    let added = parse_rooms(add).map_err(attempt.in_field("add"))?;
+    let removed = parse_rooms(remove).map_err(attempt.in_field("remove"))?;
     let (_, _, before) = requests::find_member(shared, actor, &target.user())?;
     check_external_possible(shared)?;
-    let rooms = requests::find_external_rooms(shared, actor, &added).await?;
+    let rooms = requests::find_rooms_to_add(shared, actor, &added)
+        .await
+        .map_err(attempt.in_field("add"))?;
     let period =
         attempt.access_period(until.or(before.as_ref().and_then(|external| external.until)));
     let gains = line_with("They will see these rooms, with all earlier messages", add);

@@ -24,7 +24,7 @@ use crate::store::{Reader, StoreError, Writers};
 pub(crate) fn check_external_possible(shared: &Shared) -> Result<(), Refusal> {
     if shared.accounts.read(Accounts::access).is_open() {
         let message = "external members need an invite-only chat, because anybody can read an open one: \
-                       chat team set --access invite-only";
+                       an owner can make it invite-only in the team's settings";
         return Err(Refusal::new(ErrorCode::Forbidden, message));
     }
     Ok(())

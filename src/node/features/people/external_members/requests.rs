@@ -6,7 +6,9 @@ use chat_protocol::accounts::{NewTicket, UserRef};
 use chat_protocol::fact::{Change, ExternalTerms, Rank};
 use chat_protocol::limits::INVITATION_ROOMS_MAX;
 use chat_protocol::requests::{EndedInvitations, ExternalInvitation, ExternalMember, ExternalSet};
-use chat_protocol::{ErrorCode, Refusal, RoomName, RoomRef, Ts, Uid, UserName, answer, request};
+use chat_protocol::{
+    ErrorCode, FIRST_ROOM, Refusal, RoomName, RoomRef, Ts, Uid, UserName, answer, request,
+};
 
 use super::{check_external_possible, external_room_change, read_shared_rooms};
 use crate::accounts::facts::{External, Occasion};
@@ -35,7 +37,7 @@ pub(crate) async fn invite_external(
             "is empty: name the rooms that the external member may see",
         ));
     }
-    let rooms = find_external_rooms(shared, actor, &rooms).await?;
+    let rooms = find_rooms_to_add(shared, actor, &rooms).await?;
     let names = rooms
         .iter()
         .map(|room| rooms::state_of_room(shared, actor, room).room)
@@ -111,9 +113,13 @@ pub(crate) async fn set_external(
     let (uid, name, before) = find_member(shared, actor, user)?;
     check_external_possible(shared)?;
     if before.is_none() && add.is_empty() && !remove.is_empty() {
+        let how = actor.advice(
+            String::new(),
+            format!(": chat user external {name} --add ROOM"),
+        );
         return Err(forbidden(format!(
             "{name} is a full member, and can read every public room. To make {name} an external member, add the \
-             rooms that they keep: chat user external {name} --add ROOM"
+             rooms that they keep{how}"
         )));
     }
     let held = Holdings::of(shared, actor, &uid);
@@ -121,7 +127,7 @@ pub(crate) async fn set_external(
         (end.0 > 0).then_some(end)
     });
     check_end_date(shared, until.and(end_date))?;
-    let add = find_external_rooms(shared, actor, add).await?;
+    let add = find_rooms_to_add(shared, actor, add).await?;
     let remove = find_external_rooms(shared, actor, remove).await?;
     if add.iter().any(|room| remove.contains(room)) {
         return Err(Refusal::field("remove", "has a room that is also added"));
@@ -196,7 +202,12 @@ async fn make_full_member(
 }
 
 /// Checks that the user's ban can be lifted, as far as they are external.
-pub(crate) fn check_may_return(shared: &Shared, uid: &Uid, name: &UserName) -> Result<(), Refusal> {
+pub(crate) fn check_may_return(
+    shared: &Shared,
+    actor: &Actor,
+    uid: &Uid,
+    name: &UserName,
+) -> Result<(), Refusal> {
     if shared.access().is_external(uid) {
         check_external_possible(shared)?;
     }
@@ -204,15 +215,21 @@ pub(crate) fn check_may_return(shared: &Shared, uid: &Uid, name: &UserName) -> R
         .accounts
         .read(|accounts| accounts.external(uid)?.until)
     {
-        Some(until) if until <= shared.now() => Err(forbidden(format!(
-            "the end date of {name} has passed: set another one, as with chat user external {name} --until DATE"
-        ))),
+        Some(until) if until <= shared.now() => {
+            let advice = actor.advice(
+                "change their last day first".to_owned(),
+                format!("set another one, as with chat user external {name} --until DATE"),
+            );
+            Err(forbidden(format!(
+                "the end date of {name} has passed: {advice}"
+            )))
+        }
         _ => Ok(()),
     }
 }
 
 /// Checks that no external member would gain by an open chat.
-pub(crate) fn check_no_externals(shared: &Shared) -> Result<(), Refusal> {
+pub(crate) fn check_no_externals(shared: &Shared, actor: &Actor) -> Result<(), Refusal> {
     let now = shared.now();
     let has_some = shared.accounts.read(|accounts| {
         accounts
@@ -223,11 +240,13 @@ pub(crate) fn check_no_externals(shared: &Shared) -> Result<(), Refusal> {
                 .any(|(_, ticket)| ticket.external_terms().is_some())
     });
     if has_some {
-        Err(forbidden(
-            "this chat has external members or invitations for them, and they could read everything in an open chat: \
-             chat user list --role external and chat invitation list list them"
-                .to_owned(),
-        ))
+        let advice = actor.advice(
+            "the administration lists them under People and Invitations",
+            "chat user list --role external and chat invitation list list them",
+        );
+        Err(forbidden(format!(
+            "this chat has external members or invitations for them, and they could read everything in an open chat: {advice}"
+        )))
     } else {
         Ok(())
     }
@@ -266,8 +285,29 @@ fn check_end_date(shared: &Shared, until: Option<Ts>) -> Result<(), Refusal> {
     }
 }
 
-/// Returns the names in the log of rooms to which the actor may add people.
-pub(crate) async fn find_external_rooms(
+/// Like [`find_external_rooms`], and checks that an external member can be added to each room.
+pub(crate) async fn find_rooms_to_add(
+    shared: &Shared,
+    actor: &Actor,
+    asked: &[RoomRef],
+) -> Result<Vec<RoomName>, Refusal> {
+    let rooms = find_external_rooms(shared, actor, asked).await?;
+    for room in &rooms {
+        if room.as_str() == FIRST_ROOM {
+            return Err(forbidden(format!(
+                "an external member cannot be in the {FIRST_ROOM}, because the whole team is there: choose another room"
+            )));
+        }
+        if shared.access().is_archived(room) {
+            let name = rooms::state_of_room(shared, actor, room).room;
+            return Err(forbidden(format!("{name} is archived: unarchive it first")));
+        }
+    }
+    Ok(rooms)
+}
+
+/// Returns the names in the log of rooms whose members the actor may change.
+async fn find_external_rooms(
     shared: &Shared,
     actor: &Actor,
     asked: &[RoomRef],

@@ -142,10 +142,10 @@ pub(crate) async fn change_members(
     let name = rename_and_archive::find_managed_room(shared, actor, room).await?;
     rename_and_archive::author_in_room(shared, actor, &name, "change the members of")?;
     attempt.admin.room_label(&name).ok_or_else(needs_account)?;
-    let added = attempt.find_people(add)?;
-    let removed = attempt.find_people(remove)?;
+    let added = attempt.find_people("add", add)?;
+    let removed = attempt.find_people("remove", remove)?;
     for (uid, _) in &added {
-        find_recipient(shared, &UserRef::Uid(uid.clone()))?;
+        find_recipient(shared, &UserRef::Uid(uid.clone())).map_err(attempt.in_field("add"))?;
     }
     if let Some((_, person)) = removed
         .iter()

@@ -11,7 +11,8 @@ use chat_protocol::{ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, Ts, Uid};
 use crate::features::rooms::open_members::{external_members_of, open_room_members};
 use crate::features::rooms::rename_and_archive;
 use crate::handler::admin::{
-    Admin, PRIVATE_ROOMS_NOTE, Query, parse_room, retention_field, retention_text, some_names,
+    Admin, PRIVATE_ROOMS_NOTE, Query, parse_room, retention_days, retention_field, retention_text,
+    some_names,
 };
 use crate::store::{Reader, StoreError};
 
@@ -187,12 +188,19 @@ pub(crate) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refu
 
 fn forms(admin: &Admin<'_>, name: &RoomName, label: &str) -> Vec<Form> {
     let room = || label.to_owned();
+    let own_retention = admin.shared.accounts.read(|accounts| {
+        let (_, limit) = accounts
+            .retention
+            .all()
+            .find(|(room, _)| *room == Some(name))?;
+        Some(limit.days).filter(|days| *days > 0)
+    });
     let mut forms = vec![
         Form::new(
             "Set retention",
             &Action::SetRoomRetention {
                 room: room(),
-                days: String::new(),
+                days: retention_days(own_retention),
                 now: false,
             },
         )
@@ -214,7 +222,7 @@ fn forms(admin: &Admin<'_>, name: &RoomName, label: &str) -> Vec<Form> {
                 "Rename",
                 &Action::RenameRoom {
                     room: room(),
-                    name: String::new(),
+                    name: room(),
                 },
             )
             .with(Text.field("name", "New name")),

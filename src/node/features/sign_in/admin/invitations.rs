@@ -5,7 +5,7 @@ use chat_protocol::admin::ChangeReport;
 use chat_protocol::limits::{INVITATION_DAYS_MAX, INVITATION_USES_MAX};
 use chat_protocol::requests::InvitationAction;
 use chat_protocol::times::parse_days;
-use chat_protocol::{Refusal, RoomRef, counted, request};
+use chat_protocol::{Refusal, RoomName, RoomRef, counted, request};
 
 use super::invitation_list::describe_invitation;
 use crate::features::sign_in::{team_links, tickets};
@@ -15,7 +15,7 @@ use crate::handler::admin::{
 };
 
 /// Returns the days, the uses, and the start of a sentence about both.
-fn limits(days: &str, uses: &str) -> Result<(u32, u32, String), Refusal> {
+fn limits(attempt: &Attempt<'_>, days: &str, uses: &str) -> Result<(u32, u32, String), Refusal> {
     let number = |typed: &str, what, default, max| {
         if typed.is_empty() {
             Ok(default)
@@ -28,8 +28,10 @@ fn limits(days: &str, uses: &str) -> Result<(u32, u32, String), Refusal> {
         "the days",
         tickets::INVITATION_DAYS,
         INVITATION_DAYS_MAX,
-    )?;
-    let uses = number(uses, "the number of people", 1, INVITATION_USES_MAX)?;
+    )
+    .map_err(attempt.in_field("days"))?;
+    let uses = number(uses, "the number of people", 1, INVITATION_USES_MAX)
+        .map_err(attempt.in_field("uses"))?;
     let people = if uses == 1 {
         "one person".to_owned()
     } else {
@@ -64,22 +66,11 @@ pub(crate) async fn invite(
     uses: &str,
 ) -> Outcome {
     let Admin { shared, actor, .. } = attempt.admin;
-    let (days, uses, offer) = limits(days, uses)?;
-    let mut rooms = Vec::new();
+    let (days, uses, offer) = limits(attempt, days, uses)?;
     attempt.require_secure()?;
-    for room in parse_rooms(typed)? {
-        let RoomRef::Room(name) = &room else {
-            return Err(invalid(format!(
-                "{room} is not a public room. Its moderators can add the new member later"
-            ))
-            .into());
-        };
-        if let Err(mut refusal) = rooms::find_managed_room(shared, actor, &room).await {
-            refusal.message += "; for limited rooms or an end date, invite an external member";
-            return Err(refusal.into());
-        }
-        rooms.push(name.clone());
-    }
+    let rooms = find_public_rooms(attempt.admin, typed)
+        .await
+        .map_err(attempt.in_field("rooms"))?;
     attempt.confirm(
         "Create invitation",
         &format!("{offer}. Members can read all public rooms, with their whole history."),
@@ -100,6 +91,23 @@ pub(crate) async fn invite(
     ))
 }
 
+async fn find_public_rooms(admin: &Admin<'_>, typed: &[String]) -> Result<Vec<RoomName>, Refusal> {
+    let mut rooms = Vec::new();
+    for room in parse_rooms(typed)? {
+        let RoomRef::Room(name) = &room else {
+            return Err(invalid(format!(
+                "{room} is not a public room. Its moderators can add the new member later"
+            )));
+        };
+        if let Err(mut refusal) = rooms::find_managed_room(admin.shared, admin.actor, &room).await {
+            refusal.message += "; for limited rooms or an end date, invite an external member";
+            return Err(refusal);
+        }
+        rooms.push(name.clone());
+    }
+    Ok(rooms)
+}
+
 pub(crate) async fn invite_external(
     attempt: &Attempt<'_>,
     typed: &[String],
@@ -108,13 +116,15 @@ pub(crate) async fn invite_external(
     uses: &str,
 ) -> Outcome {
     let Admin { shared, actor, .. } = attempt.admin;
-    let (days, uses, offer) = limits(days, uses)?;
-    let rooms = parse_rooms(typed)?;
-    let until = attempt.last_day(until)?.filter(|last_day| last_day.0 > 0);
+    let (days, uses, offer) = limits(attempt, days, uses)?;
+    let rooms = parse_rooms(typed).map_err(attempt.in_field("rooms"))?;
+    let until = attempt.last_day(until).map_err(attempt.in_field("until"))?;
+    let until = until.filter(|last_day| last_day.0 > 0);
     attempt.require_secure()?;
     people::check_external_possible(shared)?;
-    if people::find_external_rooms(shared, actor, &rooms)
-        .await?
+    if people::find_rooms_to_add(shared, actor, &rooms)
+        .await
+        .map_err(attempt.in_field("rooms"))?
         .is_empty()
     {
         return Err(invalid("name at least one room that the external member may see").into());

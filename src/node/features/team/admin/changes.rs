@@ -30,9 +30,21 @@ pub(crate) async fn set_name(attempt: &Attempt<'_>, name: String) -> Outcome {
 }
 
 pub(crate) async fn set_rooms(attempt: &Attempt<'_>, rooms: &[String]) -> Outcome {
+    let shared = attempt.admin.shared;
+    let rooms = parse_rooms(rooms)?;
+    let mut missing = Vec::new();
+    for room in requests::open_rooms(shared, rooms.clone())? {
+        if !shared.room_exists(&room).await.map_err(Refusal::from)? {
+            missing.push(room.to_string());
+        }
+    }
+    if !missing.is_empty() {
+        let effects = line_with("These rooms do not exist, and will be created", &missing);
+        attempt.confirm("Create rooms", effects.trim_start())?;
+    }
     let change = request::SetTeam {
         name: None,
-        rooms: Some(parse_rooms(rooms)?),
+        rooms: Some(rooms),
         welcomed: None,
     };
     let mut rooms = requests::set(attempt.admin.shared, attempt.admin.actor, change)
@@ -52,7 +64,7 @@ pub(crate) async fn open(attempt: &Attempt<'_>) -> Outcome {
     {
         return Ok(unchanged("the chat is open already"));
     }
-    people::check_no_externals(shared)?;
+    people::check_no_externals(shared, actor)?;
     attempt.confirm_severe("Open the chat", "Everybody who can reach the chat will get in without an invitation, and can read all public rooms with their whole history.")?;
     access_request::set_access(shared, actor, Access::Open, &[]).await?;
     Ok(report("The chat is open to everybody."))

@@ -8,7 +8,9 @@ use chat_protocol::fact::Rank;
 use crate::features::people;
 use crate::features::team::admission::announced_access;
 use crate::features::team::requests;
-use crate::handler::admin::{Admin, Query, invalid, retention_field, retention_text};
+use crate::handler::admin::{
+    Admin, Query, invalid, retention_days, retention_field, retention_text,
+};
 
 /// The form offers this many guests, those who were online last.
 const GUESTS_MAX: usize = 1_000;
@@ -110,7 +112,7 @@ fn all_settings(admin: &Admin<'_>) -> [Setting; 6] {
             form: Form::new("Change rooms", &Action::SetTeamRooms { rooms: team.rooms }).with(
                 Rooms
                     .field("rooms", "Rooms")
-                    .hint("New members join these and the lobby. Missing rooms are created"),
+                    .hint("New members join these and the lobby"),
             ),
         },
         Setting {
@@ -135,7 +137,7 @@ fn all_settings(admin: &Admin<'_>) -> [Setting; 6] {
             form: Form::new(
                 "Set retention",
                 &Action::SetTeamRetention {
-                    days: String::new(),
+                    days: retention_days(days),
                     now: false,
                 },
             )

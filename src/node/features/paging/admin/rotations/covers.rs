@@ -28,12 +28,12 @@ pub(crate) async fn add(
     let admin = attempt.admin;
     let shared = admin.shared;
     let group = coverable(attempt, name)?;
-    let uid = find_member(attempt, person)?;
+    let uid = find_member(attempt, person).map_err(attempt.in_field("person"))?;
     let zone = match zone.trim() {
         "" => parse_zone(&group.rotation.zone)?,
         zone => parse_zone(zone)?,
     };
-    let time = parse_period(admin, &group, from, until, &zone)?;
+    let time = parse_period(attempt, &group, from, until, &zone)?;
     if shared.accounts.read(|accounts| accounts.is_removed(&uid)) {
         return Err(invalid(format!(
             "the sign-on of {person} has expired, so no page would reach them"
@@ -76,14 +76,14 @@ pub(crate) async fn add(
 }
 
 fn parse_period(
-    admin: &Admin<'_>,
+    attempt: &Attempt<'_>,
     group: &Rotating,
     from: &str,
     until: &str,
     zone: &TimeZone,
 ) -> Result<Range<Ts>, Refusal> {
-    let now = admin.shared.now();
-    let from = parse_moment(from, zone, now)?;
+    let now = attempt.admin.shared.now();
+    let from = parse_moment(from, zone, now).map_err(attempt.in_field("from"))?;
     if from < now - DAY {
         return Err(invalid(format!(
             "{} is in the past",
@@ -97,10 +97,10 @@ fn parse_period(
                 .iter()
                 .any(|day| until.contains(day)) =>
         {
-            parse_moment(until, zone, now)?
+            parse_moment(until, zone, now).map_err(attempt.in_field("until"))?
         }
         // A duration, a weekday, or a time of day alone counts from the cover's start.
-        until => parse_moment(until, zone, from)?,
+        until => parse_moment(until, zone, from).map_err(attempt.in_field("until"))?,
     };
     let from = from.max(now);
     if until <= from || until.since(from) > (DAYS_MAX + 1) * DAY {
@@ -158,7 +158,14 @@ pub(crate) async fn remove(attempt: &Attempt<'_>, name: &str, number: &str) -> O
         .covers_after(shared.now())
         .find(|(candidate, _)| number.trim().parse() == Ok(*candidate));
     let (number, cover) = found.ok_or_else(|| {
-        invalid(format!("@{0} has no current or planned cover {number}. `chat group shifts {0}` lists the covers", group.name))
+        let name = &group.name;
+        let list = attempt
+            .admin
+            .actor
+            .advice("/oncall".to_owned(), format!("`chat group shifts {name}`"));
+        invalid(format!(
+            "@{name} has no current or planned cover {number}. {list} lists the covers"
+        ))
     })?;
     let which = format!(
         "{}'s cover {number} of @{}",

@@ -8,19 +8,19 @@ use super::Options;
 use crate::features::groups::admin::find_group;
 use crate::features::paging::admin::fields::Rotating;
 use crate::features::paging::on_call;
-use crate::handler::admin::{Admin, invalid};
+use crate::handler::admin::{Attempt, invalid};
 
 pub(super) fn then(
-    admin: &Admin<'_>,
+    attempt: &Attempt<'_>,
     old: Option<&Rotation>,
     typed: &Options,
 ) -> Result<Option<String>, Refusal> {
     let kept = old.and_then(|rotation| rotation.then.as_deref());
-    linked_group(admin, "--then", &typed.then, kept)
+    linked_group(attempt, "then", &typed.then, kept)
 }
 
 pub(super) fn hours(
-    admin: &Admin<'_>,
+    attempt: &Attempt<'_>,
     old: Option<&Rotation>,
     typed: &Options,
 ) -> Result<Option<WorkingHours>, Refusal> {
@@ -28,32 +28,40 @@ pub(super) fn hours(
     let windows = match typed.hours.trim() {
         "" => old.map(|hours| hours.windows.clone()),
         "off" => None,
-        text => Some(on_call::hours::parse(text).map_err(|wrong| {
-            invalid(format!(
-                "cannot read the hours: {wrong}. Write them like 'mon-fri 08:00-16:00'"
-            ))
-        })?),
+        text => Some(
+            on_call::hours::parse(text)
+                .map_err(|wrong| {
+                    invalid(format!(
+                        "cannot read the hours: {wrong}. Write them like 'mon-fri 08:00-16:00'"
+                    ))
+                })
+                .map_err(attempt.in_field("hours"))?,
+        ),
     };
     let kept = old.map(|hours| hours.otherwise.as_str());
-    let otherwise = linked_group(admin, "--otherwise", &typed.otherwise, kept)?;
+    let otherwise = linked_group(attempt, "otherwise", &typed.otherwise, kept)?;
+    let [hours_field, otherwise_field] = ["hours", "otherwise"].map(|key| attempt.field_name(key));
     match (windows, otherwise) {
         (Some(windows), Some(otherwise)) => Ok(Some(WorkingHours { windows, otherwise })),
-        (Some(_), None) => Err(invalid(
-            "working hours need a group that is on call at all other times: add --otherwise GROUP, or --hours off",
-        )),
-        (None, Some(otherwise)) if Some(otherwise.as_str()) != kept => Err(invalid(
-            "--otherwise names the group for the time outside the working hours: add --hours, such as 'mon-fri 08:00-16:00'",
-        )),
+        (Some(_), None) => Err(invalid(format!(
+            "working hours need a group that is on call at all other times: set {otherwise_field} to a group, or {hours_field} to off"
+        ))),
+        (None, Some(otherwise)) if Some(otherwise.as_str()) != kept => Err(invalid(format!(
+            "{otherwise_field} names the group for the time outside the working hours: also set {hours_field}, such as 'mon-fri 08:00-16:00'"
+        ))),
         (None, _) => Ok(None),
     }
 }
 
 /// `group` has its new rotation.
-pub(super) fn check(admin: &Admin<'_>, group: &Rotating) -> Result<(), Refusal> {
+pub(super) fn check(attempt: &Attempt<'_>, group: &Rotating) -> Result<(), Refusal> {
+    let admin = attempt.admin;
+    let [then, otherwise, escalate] =
+        ["then", "otherwise", "escalate"].map(|key| attempt.field_name(key));
     if group.rotation.then.is_some() && group.rotation.escalate_s.is_none() {
-        return Err(invalid(
-            "a rotation that never escalates cannot have --then: add --then off, or a time such as --escalate 10m",
-        ));
+        return Err(invalid(format!(
+            "a rotation that never escalates cannot escalate to a group: set {then} to off, or {escalate} to a time such as 10m"
+        )));
     }
     let roster = &group.roster;
     let now = admin.shared.now();
@@ -67,7 +75,7 @@ pub(super) fn check(admin: &Admin<'_>, group: &Rotating) -> Result<(), Refusal> 
         if roster.linked_to(linked, now).contains(roster.group()) {
             let linked = admin.group_label(roster, linked);
             return Err(invalid(format!(
-                "that would be a cycle, because the pages of {linked} lead back to @{name} by --then or --otherwise"
+                "that would be a cycle, because the pages of {linked} lead back to @{name} by {then} or {otherwise}"
             )));
         }
     }
@@ -76,8 +84,8 @@ pub(super) fn check(admin: &Admin<'_>, group: &Rotating) -> Result<(), Refusal> 
 
 /// Returns the group's folded name.
 fn linked_group(
-    admin: &Admin<'_>,
-    option: &str,
+    attempt: &Attempt<'_>,
+    key: &str,
     typed: &str,
     kept: Option<&str>,
 ) -> Result<Option<String>, Refusal> {
@@ -85,9 +93,10 @@ fn linked_group(
         "" => Ok(kept.map(str::to_owned)),
         "off" => Ok(None),
         name => {
-            let group = find_group(admin, name).map_err(|_| {
+            let group = find_group(attempt.admin, name).map_err(|_| {
+                let field = attempt.field_name(key);
                 invalid(format!(
-                    "there is no group {name} for {option}. Create it first, with `chat group set` or `chat group rotate`"
+                    "there is no group {name} for {field}. Create it first"
                 ))
             })?;
             Ok(Some(fold_name(&group.name)))
