@@ -193,7 +193,7 @@ pub(crate) fn named_in(line: &str) -> Option<TerminalCommand> {
 
 fn help(state: &mut State, words: &str) -> Outcome {
     state.open_help(words.trim_start_matches('/'));
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Returns the error text for an unknown command, with a suggestion.

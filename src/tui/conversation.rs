@@ -9,7 +9,6 @@
 use chat_protocol::server::{Message, MessageUpdate, UserInfo};
 use chat_protocol::{Nonce, Uid};
 
-use crate::model::event::Effect;
 use crate::model::room::{TuiRoom, partner_key};
 use crate::model::state::State;
 use crate::model::state::requests::ListPurpose;
@@ -210,30 +209,33 @@ fn set_label(state: &mut State, at: usize, label: &str) -> usize {
         add_former_name_note(state, at);
         // Another user has the old name now, and may have sent messages while this client was offline. The room list
         // shows whether they did, so request it.
-        state.lists_rooms = true;
+        state.room_list.is_stale = true;
     }
     rename(state, at, label);
     at
 }
 
-/// Saves the outbox if `keeps_anew` is set, and requests the room list if `lists_rooms` is set. The client
+/// Saves the outbox and requests the room list, if a handler has asked for that. The client
 /// calls this after each event.
-pub fn follow_up(state: &mut State) -> Vec<Effect> {
-    let mut effects = Vec::new();
-    if std::mem::take(&mut state.keeps_anew) {
-        effects.push(state.save_outbox());
+pub fn follow_up(state: &mut State) {
+    if std::mem::take(&mut state.outbox.needs_saving) {
+        state.save_outbox();
     }
-    if state.is_online() && std::mem::take(&mut state.lists_rooms) {
+    if state.is_online() && std::mem::take(&mut state.room_list.is_stale) {
         state.ask_rooms(ListPurpose::Refresh);
     }
-    effects
 }
 
 fn update_outbox(state: &mut State, at: usize) {
     let room = &state.rooms[at];
-    for own in state.unsent.iter_mut().filter(|own| own.room == room.name) {
+    for own in state
+        .outbox
+        .entries
+        .iter_mut()
+        .filter(|own| own.room == room.name)
+    {
         own.with.clone_from(&room.with);
-        state.keeps_anew = true;
+        state.outbox.needs_saving = true;
     }
 }
 
@@ -265,7 +267,12 @@ pub(crate) fn rename(state: &mut State, at: usize, label: &str) {
         }
         true
     });
-    for own in state.unsent.iter_mut().filter(|own| own.room == old) {
+    for own in state
+        .outbox
+        .entries
+        .iter_mut()
+        .filter(|own| own.room == old)
+    {
         label.clone_into(&mut own.room);
     }
     for files in state

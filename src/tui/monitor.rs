@@ -68,7 +68,7 @@ pub fn update_subscription(state: &mut State) {
     };
     let node = (every > 0).then(|| "*".to_owned());
     let every = Some(every);
-    state.monitor.subscription = wanted.then_some(state.next_request_id);
+    state.monitor.subscription = wanted.then_some(state.requests.next_id());
     let _ = state
         .ask_node(request::Stats { every, node })
         .on_failure(subscription_failed)
@@ -91,7 +91,7 @@ pub fn connection_lost(state: &mut State) {
 
 /// If the client was trying to connect, records that this has failed. The client tries again after `retry_in`.
 pub(crate) fn attempt_failed(state: &mut State, retry_in: Duration) {
-    if let ConnectionState::Connecting { address, .. } = &state.link
+    if let ConnectionState::Connecting { address, .. } = &state.connection.status
         && state.monitor.open
     {
         let cluster = &mut state.monitor.live;

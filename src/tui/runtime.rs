@@ -137,19 +137,19 @@ impl Runtime {
         state.keys.clone_from(&config.keys);
 
         state.ssh.is_in_use = config.confinement.is_ssh();
-        state.quiet = config.quiet;
-        state.muted.clone_from(&config.muted);
-        state.ignored = config.ignored.iter().cloned().collect();
-        state.words = config.words.clone().into();
-        state.plain = config.plain;
-        state.hides_joins = config.hides_joins;
-        state.former = FormerUsers::load(&config.kept.former_user());
+        state.bell.quiet_hours = config.quiet;
+        state.filters.muted.clone_from(&config.muted);
+        state.filters.ignored = config.ignored.iter().cloned().collect();
+        state.filters.keywords = config.words.clone().into();
+        state.display.is_plain = config.plain;
+        state.display.hides_joins = config.hides_joins;
+        state.sign_in.former = FormerUsers::load(&config.kept.former_user());
         let (unsent, messages, wrong) = SavedItems::open(&config.kept.unsent);
         let (drafts, written, wrong_too) = SavedItems::open(&config.kept.drafts);
         let wrong_again = persistence::load_settings(&mut state, &config.kept);
         let saved_settings = state.device.clone();
-        state.unsent = messages;
-        state.drafts = written;
+        state.outbox.entries = messages;
+        state.drafts.unopened = written;
         let servers = KnownServers::watch(&mut config);
         let support = config
             .confinement
@@ -163,8 +163,8 @@ impl Runtime {
         if !words.is_empty() {
             state.flash_news(words.join("; "));
         }
-        state.is_new_device = config.token.is_none();
-        state.focus_reports = config.confinement.focus_reports();
+        state.sign_in.is_new_device = config.token.is_none();
+        state.window.focus_reports = config.confinement.focus_reports();
         let (client, heard) = connect(&mut config);
         // The command queue of a new client is empty, so this call cannot fail.
         let _ = client.command(Command::StayAfterRemoval);
@@ -205,11 +205,12 @@ impl Runtime {
     fn start(&mut self) {
         self.state.monitor.open = self.config.monitor;
         self.state.monitor.is_whole_program = self.config.monitor;
-        let effects = membership::open_initial(
+        membership::open_initial(
             &mut self.state,
             &self.config.rooms,
             self.config.shown.as_ref(),
         );
+        let effects = self.state.take_effects();
         self.run_effects(effects);
     }
 
@@ -255,7 +256,7 @@ impl Runtime {
                         self.needs_draw |= file.save_if_due(&mut self.state);
                     }
                     if self.outbox_file_is_stale {
-                        self.save_unsent(&self.state.unsent.clone());
+                        self.save_unsent(&self.state.outbox.entries.clone());
                     }
                     if let Some(zone) = self.zone.take_change() {
                         self.handle_event(TuiEvent::Zone(zone));

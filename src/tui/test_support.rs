@@ -94,12 +94,13 @@ impl TestClient {
     ) -> TestClient {
         let theme = Theme::new(Ground::Terminal, false);
         let mut state = State::new(MORNING, TimeZone::UTC, theme, (columns, rows), 1);
-        state.drafts = drafts;
-        state.focus_reports = FocusReports::Proven;
+        state.drafts.unopened = drafts;
+        state.window.focus_reports = FocusReports::Proven;
         let parse = |name: &str| RoomRef::parse(name).unwrap();
         let rooms: Vec<RoomRef> = rooms.iter().copied().map(parse).collect();
         let shown = shown.map(parse);
-        let effects = super::rooms::membership::open_initial(&mut state, &rooms, shown.as_ref());
+        super::rooms::membership::open_initial(&mut state, &rooms, shown.as_ref());
+        let effects = state.take_effects();
         let mut node = FakeNode::default();
         node.room("lobby").topic = "deploys and tea".to_owned();
         node.enter("bob", "lobby");
@@ -213,7 +214,7 @@ impl TestClient {
 
     /// Restores the unsent messages of an earlier run.
     pub fn restore_outbox(&mut self, unsent: &[OutboxEntry]) {
-        self.state.unsent = unsent.to_vec();
+        self.state.outbox.entries = unsent.to_vec();
         super::rooms::membership::open_outbox_rooms(&mut self.state);
         self.exchange(Vec::new());
     }
@@ -296,7 +297,7 @@ impl TestClient {
 
     /// Types `/join` for a room that the node has listed.
     pub fn join(&mut self, room: &str) {
-        self.state.known_rooms.push(room.to_lowercase());
+        self.state.room_list.names.push(room.to_lowercase());
         self.submit(&format!("/join {room}"));
     }
 
@@ -428,7 +429,7 @@ impl TestClient {
     }
 
     pub fn buffer(&self) -> Buffer {
-        let (columns, rows) = self.state.size;
+        let (columns, rows) = self.state.window.size;
         let mut terminal = Terminal::new(TestBackend::new(columns, rows)).unwrap();
         terminal
             .draw(|frame| view::draw(&self.state, frame))

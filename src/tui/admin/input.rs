@@ -14,16 +14,16 @@ use crate::model::panel::admin::{
 use crate::model::panel::{Panel, PanelInput};
 use crate::model::state::State;
 
-pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
+pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) {
     match input {
-        PanelInput::Key(key) => return press(state, key),
+        PanelInput::Key(key) => press(state, key),
         PanelInput::Paste(text) => edit(state, |input| {
             input.insert(&Vec::from_iter(text.lines()).join(" "))
         }),
         PanelInput::Wheel(by) => scroll(state, by),
         PanelInput::Click(at) => {
             let Some(Panel::Admin(panel)) = &state.panel else {
-                return Vec::new();
+                return;
             };
             match (layout::screen(state, panel).target_at(at), shown(state)) {
                 (Some(Target::Tab(list)), _) => show_list(state, list),
@@ -34,25 +34,24 @@ pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
                         panel.entries().get(at),
                         Some(Entry::Field(..) | Entry::Confirm(_))
                     ) {
-                        return activate(state);
+                        activate(state);
                     }
                 }
                 _ => {}
             }
         }
     }
-    Vec::new()
 }
 
-fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
-    let page = isize::try_from(state.size.1 / 2).unwrap_or(1);
+fn press(state: &mut State, key: &KeyEvent) {
+    let page = isize::try_from(state.window.size.1 / 2).unwrap_or(1);
     let step = if matches!(key.code, KeyCode::Left | KeyCode::BackTab) {
         -1
     } else {
         1
     };
     let Some(panel) = shown(state) else {
-        return Vec::new();
+        return;
     };
     let is_table = panel.screens.is_empty();
     let has_filter = !panel.filter.is_empty();
@@ -62,20 +61,19 @@ fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
         KeyCode::Tab | KeyCode::BackTab => move_by(state, step),
         KeyCode::Left | KeyCode::Right | KeyCode::Char(' ') if next_choice(panel, step) => {}
         _ => match (state.keys.choice(key), state.keys.action(key)) {
-            (Some(ListAction::Take), _) => return activate(state),
+            (Some(ListAction::Take), _) => activate(state),
             (Some(ListAction::Leave), _) | (None, Some(Action::Cancel)) => go_back(state),
             (Some(ListAction::Up), _) => move_by(state, -1),
             (Some(ListAction::Down), _) => move_by(state, 1),
             (Some(ListAction::PageUp), _) => scroll(state, -page),
             (Some(ListAction::PageDown), _) => scroll(state, page),
             (None, Some(Action::Interrupt)) => state.panel = None,
-            (None, Some(Action::Quit)) => return vec![Effect::Quit],
-            (None, Some(Action::Redraw)) => return vec![Effect::Redraw],
+            (None, Some(Action::Quit)) => state.effects.push(Effect::Quit),
+            (None, Some(Action::Redraw)) => state.effects.push(Effect::Redraw),
             (None, Some(action)) => edit(state, |input| input.apply_single_line(action)),
             (None, None) => edit(state, |input| input.insert(&String::from_iter(typed(key)))),
         },
     }
-    Vec::new()
 }
 
 fn cycled(at: Option<usize>, step: isize, count: usize) -> usize {
@@ -143,7 +141,7 @@ fn reload(state: &mut State) {
 }
 
 fn move_by(state: &mut State, by: isize) {
-    let rows = usize::from(state.size.1);
+    let rows = usize::from(state.window.size.1);
     let Some(panel) = shown(state) else { return };
     panel.select(panel.selected().saturating_add_signed(by));
     if panel.loading == Loading::Done
@@ -181,13 +179,13 @@ fn go_back(state: &mut State) {
 }
 
 /// Handles Enter on the selected entry.
-pub(super) fn activate(state: &mut State) -> Vec<Effect> {
+pub(super) fn activate(state: &mut State) {
     let Some(panel) = shown(state).filter(|panel| panel.awaited.is_none()) else {
-        return Vec::new();
+        return;
     };
     if let (Loading::FirstPage { opens }, []) = (&mut panel.loading, &panel.screens[..]) {
         *opens = true;
-        return Vec::new();
+        return;
     }
     match panel.entries().get(panel.selected()).copied() {
         Some(Entry::Row(row)) => match panel.list.zip(row.id.clone()) {
@@ -229,11 +227,13 @@ pub(super) fn activate(state: &mut State) -> Vec<Effect> {
             let change = question.change.clone();
             send_change(state, change, true);
         }
-        Some(Entry::Copy(credential)) => return vec![Effect::Copy(credential.text().to_owned())],
+        Some(Entry::Copy(credential)) => {
+            let text = credential.text().to_owned();
+            state.effects.push(Effect::Copy(text));
+        }
         Some(Entry::Back(_)) => go_back(state),
         None => {}
     }
-    Vec::new()
 }
 
 fn submit(state: &mut State) {

@@ -58,12 +58,12 @@ pub(crate) fn screen<'a>(state: &'a State, panel: &'a AdminPanel) -> Layout<'a> 
     footer.extend(state.awaiting_me().next().map(|page| {
         let text = format!("URGENT (Esc shows it) {} — {}", page.name(), page.from);
         Line::styled(
-            truncate(&sanitize_text(&text, false), state.size.0.into()),
+            truncate(&sanitize_text(&text, false), state.window.size.0.into()),
             state.theme.wrong(),
         )
     }));
     footer.push(Line::styled(keys, state.theme.quiet()));
-    let rows = usize::from(state.size.1).saturating_sub(footer.len());
+    let rows = usize::from(state.window.size.1).saturating_sub(footer.len());
     match panel.screens.last() {
         None => layout.table(rows),
         Some(screen) => layout.opened(screen, rows),
@@ -89,7 +89,7 @@ impl Layout<'_> {
     }
 
     fn cells(&self) -> usize {
-        usize::from(self.state.size.0).max(8)
+        usize::from(self.state.window.size.0).max(8)
     }
 
     fn wrapped(&self, text: &str, style: Style) -> Vec<Line<'static>> {

@@ -47,7 +47,7 @@ pub(crate) fn open(state: &mut State, arguments: &str) -> Outcome {
     panel.filter.set_text(filter);
     state.panel = Some(Panel::Admin(Box::new(panel)));
     load(state);
-    Ok(Vec::new())
+    Ok(())
 }
 
 pub(crate) fn open_shifts(state: &mut State, filter: &str) -> Outcome {
@@ -183,7 +183,7 @@ fn note_sent(state: &mut State, id: i64, sent: Outcome) {
 }
 
 fn open_row(state: &mut State, list: ListName, row: String) {
-    let id = state.next_request_id;
+    let id = state.requests.next_id();
     let request = request::AdminItem {
         list,
         id: row,
@@ -201,7 +201,7 @@ fn open_row(state: &mut State, list: ListName, row: String) {
 }
 
 fn send_change(state: &mut State, change: FormValues, confirm: bool) {
-    let id = state.next_request_id;
+    let id = state.requests.next_id();
     let request = request::AdminChange {
         change: change.clone(),
         confirm: Some(confirm),

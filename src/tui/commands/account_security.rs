@@ -21,7 +21,7 @@ pub(super) fn devices(state: &mut State) -> Outcome {
         .ask_node(request::ListDevices { after: None })
         .then_all_pages(|state, all| {
             let list = devices_answer(all.devices, all.undo_until);
-            state.devices.clone_from(&list.devices);
+            state.account.devices.clone_from(&list.devices);
             answers::show(state, list);
             state
                 .ask_node(request::WaysIn { after: None })
@@ -35,7 +35,7 @@ fn show_credentials(state: &mut State, credentials: Vec<WayIn>) {
         .into_iter()
         .partition(|credential| credential.can_end);
     let line = |credential: &WayIn| credential.line(|ts| state.format_time(ts, "%Y-%m-%d %H:%M"));
-    let numbers = (state.devices.len() + 1..).zip(&numbered);
+    let numbers = (state.account.devices.len() + 1..).zip(&numbered);
     let mut lines = Vec::from_iter(
         numbers.map(|(number, credential)| format!("{number}  {}", line(credential))),
     );
@@ -59,12 +59,12 @@ pub(super) fn sign_out(state: &mut State, arguments: &str) -> Outcome {
         .parse::<usize>()
         .ok()
         .and_then(|number| number.checked_sub(1));
-    let device = at.and_then(|at| state.devices.get(at).cloned());
+    let device = at.and_then(|at| state.account.devices.get(at).cloned());
     let credential = at.and_then(|at| {
         state
             .account
             .credential_ids
-            .get(at.checked_sub(state.devices.len())?)
+            .get(at.checked_sub(state.account.devices.len())?)
             .cloned()
     });
     match arguments {
@@ -126,7 +126,7 @@ pub(super) fn sign_out(state: &mut State, arguments: &str) -> Outcome {
 
 /// Fails with the question, unless the user has just seen it and pressed Enter again.
 fn confirm(state: &mut State, question: &str) -> Result<(), String> {
-    let asked = state.to_confirm.replace(question.to_owned());
+    let asked = state.intent.to_confirm.replace(question.to_owned());
     if asked.as_deref() == Some(question) {
         Ok(())
     } else {
@@ -147,7 +147,7 @@ pub(super) fn second_factor(state: &mut State, arguments: &str) -> Outcome {
         "off" => {
             state.check_online()?;
             factor_prompt::ask_to_turn_off(state, None);
-            Ok(Vec::new())
+            Ok(())
         }
         "who" => state
             .ask_node(request::SecondFactorPolicy {
@@ -177,7 +177,7 @@ pub(super) fn log_out(state: &mut State) -> Outcome {
     let user = state.author().filter(|_| state.account.can_sign_out);
     let user = user.ok_or("this client cannot sign out now: quit, and run `chat logout`")?;
     let is_guest = state.me.as_ref().is_some_and(|me| !me.member);
-    let loss = match state.unsent.len() {
+    let loss = match state.outbox.entries.len() {
         0 if is_guest => Some("without a password, you cannot sign in again".to_owned()),
         0 => None,
         1 => Some("1 unsent message will be lost".to_owned()),
@@ -188,11 +188,12 @@ pub(super) fn log_out(state: &mut State) -> Outcome {
     }
     let end = move |state: &mut State, is_revoked| {
         state.account.ending = Ending::SignedOut { user, is_revoked };
-        vec![Effect::Quit]
+        state.effects.push(Effect::Quit);
     };
     // A guest's token cannot be revoked, so there is nothing to advise.
     if is_guest || !state.has_node() {
-        return Ok(end(state, is_guest));
+        end(state, is_guest);
+        return Ok(());
     }
     let same = end.clone();
     state

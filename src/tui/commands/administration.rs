@@ -11,7 +11,6 @@ use chat_protocol::{ClientFrame, RoomRef, ServerFrame, UserName, request};
 use super::support::{is_verb, reject, split_word};
 use crate::admin;
 use crate::dialogs::{answers, former_user, password_prompt};
-use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::asking::Failure;
 use crate::model::state::{State, by_name};
@@ -33,14 +32,18 @@ pub(super) fn code(state: &mut State, arguments: &str) -> Outcome {
     }
     let (code, is_same_person) = former_user::split_arguments(arguments);
     let ticket = TicketCode::parse(code).map_err(|refusal| refusal.message)?;
-    if let (Some(_), Some(name)) = (&state.offline.other_server, state.refused_name.clone()) {
-        return Ok(password_prompt::use_code(state, code, name));
+    if let (Some(_), Some(name)) = (
+        &state.offline.other_server,
+        state.sign_in.refused_name.clone(),
+    ) {
+        password_prompt::use_code(state, code, name);
+        return Ok(());
     }
     let name = state
         .me
         .as_ref()
         .and_then(|me| UserName::parse(&me.name).ok());
-    if state.ticket.as_ref() == Some(&ticket)
+    if state.sign_in.ticket.as_ref() == Some(&ticket)
         && let Some(name) = name
     {
         former_user::leave(state, is_same_person);
@@ -49,10 +52,10 @@ pub(super) fn code(state: &mut State, arguments: &str) -> Outcome {
             name,
             password: None,
         }]);
-        return Ok(Vec::new());
+        return Ok(());
     }
     // Signing in with the code would end the current session, so first only ask the node whether the code is valid. If
-    // it is, the response sets `state.ticket`, so that a second `/code CODE` signs in.
+    // it is, the response sets `state.sign_in.ticket`, so that a second `/code CODE` signs in.
     let asking = state.ask_node(ClientFrame::TicketLookup {
         ticket: ticket.clone(),
     });
@@ -61,13 +64,14 @@ pub(super) fn code(state: &mut State, arguments: &str) -> Outcome {
         .then(|state, frame| code_found(state, ticket, frame))
 }
 
-fn code_found(state: &mut State, ticket: TicketCode, frame: ServerFrame) -> Vec<Effect> {
+fn code_found(state: &mut State, ticket: TicketCode, frame: ServerFrame) {
     if matches!(&frame, ServerFrame::Ticket(info) if info.r#for == "owner") {
         let outcome = password_prompt::use_owner_code(state, ticket);
-        return state.flash_if_failed(outcome);
+        state.flash_if_failed(outcome);
+        return;
     }
-    state.ticket = Some(ticket);
-    answered(state, frame)
+    state.sign_in.ticket = Some(ticket);
+    answered(state, frame);
 }
 
 fn code_failed(state: &mut State, failure: Failure) {
@@ -110,14 +114,14 @@ fn nick_failed(state: &mut State, name: &UserName, failure: Failure) {
         return state.flash_news(failure.why);
     };
     // The user wants this member's account, not that of a code which was looked up earlier.
-    state.ticket = None;
+    state.sign_in.ticket = None;
     password_prompt::ask_after_refusal(state, name, &error);
 }
 
 pub(super) fn sign_in(state: &mut State, arguments: &str) -> Outcome {
     if state.offline.other_server.is_some() {
         other_server::ask_to_sign_in(state, UserName::parse(arguments).ok());
-        return Ok(Vec::new());
+        return Ok(());
     }
     let name = UserName::parse(arguments).map_err(|refusal| refusal.message)?;
     if state
@@ -128,7 +132,7 @@ pub(super) fn sign_in(state: &mut State, arguments: &str) -> Outcome {
         return reject("you are signed in to that account");
     }
     password_prompt::ask_to_sign_in(state, name)?;
-    Ok(Vec::new())
+    Ok(())
 }
 
 pub(super) fn rename(state: &mut State, arguments: &str) -> Outcome {
@@ -380,12 +384,12 @@ pub(super) fn ask(state: &mut State, request: ClientFrame) -> Outcome {
     state.ask_node(request).then(answered)
 }
 
-fn answered(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
+fn answered(state: &mut State, frame: ServerFrame) {
     if let ServerFrame::Room(created) = frame {
-        return private_rooms::created(state, &created.room, Vec::new());
+        private_rooms::created(state, &created.room, Vec::new());
+        return;
     }
     answers::show_frame(state, frame);
-    Vec::new()
 }
 
 pub(super) fn health(state: &mut State) -> Outcome {

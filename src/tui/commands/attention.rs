@@ -115,7 +115,7 @@ pub(super) fn pages(state: &mut State, words: &str) -> Outcome {
     let text = list_pages(words, &state.attention.urgent)?;
     let room = state.room().map(|room| room.name.clone());
     state.add_note(&room.unwrap_or_default(), sanitize_text(&text, true));
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Returns the selected or answered message, if it is an unresolved page. A remark such as "fixed" is then about that one.
@@ -171,5 +171,5 @@ fn show_groups(state: &mut State, name: &str) -> Outcome {
     };
     let room = state.room().map(|room| room.name.clone());
     state.add_note(&room.unwrap_or_default(), sanitize_text(&text, true));
-    Ok(Vec::new())
+    Ok(())
 }

@@ -10,7 +10,6 @@ use crate::dialogs::message_list;
 use crate::files::{attaching, forwarding};
 use crate::input::keys::Action;
 use crate::model::device_settings::{FollowUp, FollowUpKind};
-use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::intent::TargetKind;
 use crate::model::state::{State, same_name};
@@ -37,9 +36,9 @@ pub(super) fn forward(state: &mut State, arguments: &str) -> Outcome {
     } else {
         format!("#{arguments}")
     };
-    let effects = rooms::message(state, &place)?;
+    rooms::message(state, &place)?;
     forwarding::put_into_composer(state, &message);
-    Ok(effects)
+    Ok(())
 }
 
 /// Handles `/me`, with which users say what they are doing: others read `/me waves` as "alice *waves*".
@@ -69,9 +68,9 @@ pub(super) fn also(state: &mut State, text: &str) -> Outcome {
     }
     // Only one message goes to the room, so the text must not be split.
     sending::parse(text)?;
-    let effects = attaching::send(state, text, answered)?;
+    attaching::send(state, text, answered)?;
     outbox::follow_last_with(state, FollowUpKind::Broadcast);
-    Ok(effects)
+    Ok(())
 }
 
 fn broadcast_own_reply(state: &mut State) -> Outcome {
@@ -111,14 +110,14 @@ fn broadcast_own_reply(state: &mut State) -> Outcome {
     if !state.has_node() {
         state.show_flash("the reply will be sent to the room when the connection is back");
     }
-    Ok(Vec::new())
+    Ok(())
 }
 
 pub(super) fn edit(state: &mut State, arguments: &str) -> Outcome {
     let id = last_own_unless_marked(state)?;
     if arguments.is_empty() {
         sending::edit_in_composer(state, id);
-        return Ok(Vec::new());
+        return Ok(());
     }
     if is_substitution(arguments) {
         return reject("/edit TEXT replaces the whole message; /edit alone lets you change a part");
@@ -190,21 +189,17 @@ fn delete_all_of(state: &mut State, name: &str) -> Outcome {
         ));
     }
     let asked = Some(name.to_owned());
-    if state.to_confirm != asked {
-        state.to_confirm = asked;
+    if state.intent.to_confirm != asked {
+        state.intent.to_confirm = asked;
         let count = ids.len();
         return reject(format!(
             "delete {count} messages of {name}? Enter again does it"
         ));
     }
-    let mut effects = Vec::new();
     for id in ids {
-        // Each deletion returns an effect that saves the whole outbox. Keep only the last of these effects, because it
-        // includes all deletions.
-        effects.retain(|effect| !matches!(effect, Effect::Keep(_)));
-        effects.extend(sending::delete(state, id)?);
+        sending::delete(state, id)?;
     }
-    Ok(effects)
+    Ok(())
 }
 
 pub(super) fn react(state: &mut State, arguments: &str) -> Outcome {
@@ -233,16 +228,18 @@ pub(super) fn files(state: &mut State) -> Outcome {
 }
 
 pub(super) fn resend(state: &mut State) -> Outcome {
-    Ok(attaching::resend(state))
+    attaching::resend(state);
+    Ok(())
 }
 
 pub(super) fn discard(state: &mut State) -> Outcome {
-    Ok(outbox::discard(state, |_| true))
+    outbox::discard(state, |_| true);
+    Ok(())
 }
 
 pub(super) fn search(state: &mut State, arguments: &str) -> Outcome {
     crate::dialogs::search::open(state, arguments);
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Explains that an emoji is unknown, and suggests similar ones.

@@ -24,7 +24,7 @@ pub(super) fn notify(state: &mut State, arguments: &str) -> Outcome {
     match arguments.split_whitespace().collect::<Vec<_>>()[..] {
         [] => {
             show_settings(state);
-            Ok(Vec::new())
+            Ok(())
         }
         ["all"] => settings::set_level(state, NotifyLevel::All),
         ["mentions"] => settings::set_level(state, NotifyLevel::Mentions),
@@ -59,7 +59,7 @@ pub(super) fn notify(state: &mut State, arguments: &str) -> Outcome {
 pub(super) fn do_not_disturb(state: &mut State, arguments: &str) -> Outcome {
     if arguments.is_empty() {
         state.show_flash(settings::pause_text(state));
-        return Ok(Vec::new());
+        return Ok(());
     }
     match parse_pause(arguments, &state.zone, state.now)
         .filter(|minutes| *minutes <= PAUSE_MINUTES_MAX)
@@ -79,7 +79,7 @@ pub(super) fn quiet(state: &mut State, arguments: &str) -> Outcome {
     match (arguments, Quiet::parse(hours)) {
         ("", _) => {
             state.show_flash(settings::quiet_text(state));
-            Ok(Vec::new())
+            Ok(())
         }
         ("off", _) => settings::set_quiet(state, None, None),
         (_, None) => reject("which hours? /quiet 22:00-07:00, or /quiet off"),
@@ -94,9 +94,9 @@ pub(super) fn quiet(state: &mut State, arguments: &str) -> Outcome {
 /// Replaces the keywords; an empty list removes them.
 fn set_words(state: &mut State, list: &str) -> Outcome {
     let words = words_of(list).into_iter().filter(|word| *word != "-");
-    let effects = notify::set_words(state, words.map(str::to_owned).collect())?;
+    notify::set_words(state, words.map(str::to_owned).collect())?;
     show_settings(state);
-    Ok(effects)
+    Ok(())
 }
 
 fn show_settings(state: &mut State) {
@@ -133,13 +133,14 @@ fn show_settings(state: &mut State) {
         "keywords {place}: {} (/notify words WORD…)",
         list(state.device.words.clone())
     ));
-    if !state.words.is_empty() {
+    if !state.filters.keywords.is_empty() {
         lines.push(format!(
             "keywords of the setting \"highlight\": {}",
-            state.words.join(", ")
+            state.filters.keywords.join(", ")
         ));
     }
     let ignored = state
+        .filters
         .ignored
         .names()
         .iter()
@@ -148,7 +149,7 @@ fn show_settings(state: &mut State) {
     lines.push(format!("ignored {place}: {} (/ignore)", list(ignored)));
     lines.push(format!(
         "muted rooms: {} (/mute)",
-        list(state.muted.iter().cloned().collect())
+        list(state.filters.muted.iter().cloned().collect())
     ));
     lines.extend([settings::pause_text(state), settings::quiet_text(state)]);
     lines.extend(preferences::lines(state));

@@ -27,7 +27,7 @@ pub(super) fn whois(state: &mut State, arguments: &str) -> Outcome {
     let room = room.unwrap_or_default();
     if !state.is_online() {
         show_whois(state, &room, &name, None);
-        return Ok(Vec::new());
+        return Ok(());
     }
     let newest = request::Search {
         query: format!("from:{name}"),
@@ -76,7 +76,7 @@ pub fn show_whois(state: &mut State, room: &str, name: &UserName, newest: Option
         let room = state.title_of(&message.room);
         format!("last wrote in {room} on {day} at {at}")
     });
-    let ignored = state.ignored.contains(name.as_str());
+    let ignored = state.filters.ignored.contains(name.as_str());
     let ignored = ignored.then(|| "you ignore them".to_owned());
     let known = known.unwrap_or_else(|| match wrote {
         Some(_) => format!("{name} is in none of your rooms"),
@@ -92,11 +92,11 @@ pub fn show_whois(state: &mut State, room: &str, name: &UserName, newest: Option
 pub(super) fn whoami(state: &mut State) -> Outcome {
     let name = state.me.as_ref();
     let name = name.map_or("nobody yet", |me| me.name.as_str());
-    let connection = match &state.link {
-        ConnectionState::Online { node, .. } if let Some(key) = &state.node_key => {
+    let connection = match &state.connection.status {
+        ConnectionState::Online { node, .. } if let Some(key) = &state.connection.node_key => {
             format!("the connection to {node} is encrypted, and the key of its cluster is {key}")
         }
-        ConnectionState::Online { node, .. } if state.is_secure => {
+        ConnectionState::Online { node, .. } if state.connection.is_secure => {
             format!("nobody can read the connection to {node} on the way")
         }
         ConnectionState::Online { node, .. } => {
@@ -109,7 +109,7 @@ pub(super) fn whoami(state: &mut State) -> Outcome {
             "there is no connection".to_owned()
         }
     };
-    let trip = match state.link {
+    let trip = match state.connection.status {
         ConnectionState::Online {
             round_trip: Some(time),
             ..
@@ -124,18 +124,18 @@ pub(super) fn whoami(state: &mut State) -> Outcome {
         Some(room) => state.add_note(&room, text),
         None => state.show_flash(text),
     }
-    Ok(Vec::new())
+    Ok(())
 }
 
 pub(super) fn ignore(state: &mut State, arguments: &str) -> Outcome {
     let Some(name) = parse_name(arguments)? else {
-        let names = state.ignored.names();
+        let names = state.filters.ignored.names();
         let names: Vec<&str> = names.iter().map(UserName::as_str).collect();
         state.show_flash(match names.as_slice() {
             [] => "nobody is ignored: /ignore NAME hides a person's messages".to_owned(),
             names => format!("ignored: {}; /ignore NAME undoes it", names.join(", ")),
         });
-        return Ok(Vec::new());
+        return Ok(());
     };
     if state
         .me
@@ -144,8 +144,8 @@ pub(super) fn ignore(state: &mut State, arguments: &str) -> Outcome {
     {
         return reject("that is you");
     }
-    let ignored = !state.ignored.contains(name.as_str());
-    let effects = notify::toggle_ignored(state, &name)?;
+    let ignored = !state.filters.ignored.contains(name.as_str());
+    notify::toggle_ignored(state, &name)?;
     selection::leave(state);
     state.show_flash(if ignored {
         format!("messages of {name} are hidden; /ignore {name} shows them again")
@@ -153,7 +153,7 @@ pub(super) fn ignore(state: &mut State, arguments: &str) -> Outcome {
         format!("{name} is not ignored any more")
     });
 
-    Ok(effects)
+    Ok(())
 }
 
 /// Parses the name of a user, or returns `None` if the command has no argument.

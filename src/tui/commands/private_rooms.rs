@@ -42,8 +42,8 @@ pub(super) fn add(state: &mut State, arguments: &str) -> Outcome {
 /// must confirm with a second Enter.
 pub(super) fn expel(state: &mut State, arguments: &str) -> Outcome {
     let room = shown_private_room(state).map(|room| room.to_string());
-    if room.is_some() && names_me(state, arguments) && state.to_confirm != room {
-        state.to_confirm = room;
+    if room.is_some() && names_me(state, arguments) && state.intent.to_confirm != room {
+        state.intent.to_confirm = room;
         return reject(
             "for good? If you are alone, nobody can read it any more: Enter again leaves",
         );
@@ -99,7 +99,6 @@ fn change_members(state: &mut State, arguments: &str, on: bool, manager: bool) -
         };
         return admin::change(state, Action::ChangeMembers { room, add, remove });
     }
-    let mut effects = Vec::new();
     for user in parse_users(state, arguments)? {
         let request = ClientFrame::Member {
             room: room.clone(),
@@ -107,9 +106,9 @@ fn change_members(state: &mut State, arguments: &str, on: bool, manager: bool) -
             on,
             manager,
         };
-        effects.extend(ask(state, request)?);
+        ask(state, request)?;
     }
-    Ok(effects)
+    Ok(())
 }
 
 /// Handles `/private`: turns a public room into a private one. Only the user and the named people stay in it. Without

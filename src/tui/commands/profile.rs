@@ -66,7 +66,7 @@ fn show_own(
         None => format!("you have no {what}: /{command} TEXT sets one"),
     };
     state.show_flash(text);
-    Ok(Vec::new())
+    Ok(())
 }
 
 fn save(

@@ -21,7 +21,8 @@ pub(super) fn mentions(state: &mut State) -> Outcome {
 }
 
 pub(super) fn next(state: &mut State) -> Outcome {
-    Ok(next_unread::show(state))
+    next_unread::show(state);
+    Ok(())
 }
 
 pub(super) fn read(state: &mut State, arguments: &str) -> Outcome {
@@ -63,7 +64,7 @@ pub(super) fn replies(state: &mut State, arguments: &str) -> Outcome {
     } else {
         "replies appear only in their threads; /replies show changes that"
     });
-    Ok(Vec::new())
+    Ok(())
 }
 
 pub(super) fn pins(state: &mut State) -> Outcome {
@@ -84,7 +85,7 @@ pub(super) fn link(state: &mut State) -> Outcome {
     let id = picked_or_newest(state)?;
     links::copy(state, id)?;
     selection::leave(state);
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Follows the typed link, or else the newest one that somebody has written here.

@@ -46,7 +46,8 @@ pub(super) fn leave(state: &mut State, arguments: &str) -> Outcome {
         state.check_online()?;
     }
     let room = membership::close(state, at, None);
-    let effects = vec![state.save_outbox(), state.save_rooms()];
+    state.save_outbox();
+    state.save_rooms();
     if !room.is_direct()
         && let Some(reference) = room.to_room_ref()
     {
@@ -60,7 +61,7 @@ pub(super) fn leave(state: &mut State, arguments: &str) -> Outcome {
         count => format!("; {count} mentions there are unread"),
     };
     state.show_flash(format!("left {}{unread}", room.title()));
-    Ok(effects)
+    Ok(())
 }
 
 pub(super) fn remove(state: &mut State, arguments: &str) -> Outcome {
@@ -113,7 +114,7 @@ pub(super) fn message(state: &mut State, arguments: &str) -> Outcome {
         membership::open_conversation(state, &name);
     }
     let is_reused = |former: &String| same_name(former, name.trim_start_matches('@'));
-    if !text.is_empty() && !is_open && state.reused_names.iter().any(is_reused) {
+    if !text.is_empty() && !is_open && state.directory.reused_names.iter().any(is_reused) {
         // The name now belongs to a different person. The user may mean its previous owner, so do not send the text
         // yet.
         state.composer_mut().set_text(text);
@@ -123,7 +124,7 @@ pub(super) fn message(state: &mut State, arguments: &str) -> Outcome {
     } else if !text.is_empty() {
         return sending::send(state, text, None);
     }
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Splits off the first word, and further names after a comma, as in `ivo, lena hello`.
@@ -190,7 +191,7 @@ pub(super) fn invite(state: &mut State, arguments: &str) -> Outcome {
             .ask_node(request::AddMember { room, user })
             .then(move |state, _| state.add_note(&name, note))?;
     }
-    Ok(Vec::new())
+    Ok(())
 }
 
 pub(super) fn rooms(state: &mut State) -> Outcome {
@@ -199,12 +200,12 @@ pub(super) fn rooms(state: &mut State) -> Outcome {
         .filter(|_| !state.directory.on_demand.lacks_rooms)
     else {
         switcher::open_at_rooms(state);
-        return Ok(Vec::new());
+        return Ok(());
     };
     let purpose = ListPurpose::Command(room.name.clone());
     state.check_online()?;
     state.ask_rooms(purpose);
-    Ok(Vec::new())
+    Ok(())
 }
 
 pub(super) fn who(state: &mut State) -> Outcome {
@@ -237,7 +238,7 @@ pub(super) fn topic(state: &mut State, arguments: &str) -> Outcome {
         let name = room.name.clone();
         let topic = topic.to_owned();
         state.add_note(&name, topic);
-        return Ok(Vec::new());
+        return Ok(());
     }
     let text = if arguments == "-" { "" } else { arguments };
     let topic = parse_topic(text).map_err(|refusal| refusal.message)?;

@@ -23,7 +23,7 @@ pub(super) fn password(state: &mut State, arguments: &str) -> Outcome {
     // The user may have typed the password itself after `/password`. Ignore it, and ask for the password in a prompt
     // that hides it. The caller keeps such a line out of the input history.
     password_prompt::ask_for_new(state)?;
-    Ok(Vec::new())
+    Ok(())
 }
 
 pub(super) fn away(state: &mut State) -> Outcome {
@@ -76,7 +76,8 @@ pub(super) fn mute(state: &mut State, arguments: &str) -> Outcome {
     } else {
         format!("unmuted {title}")
     });
-    Ok(preferences::set_muted(state, name, on))
+    preferences::set_muted(state, name, on);
+    Ok(())
 }
 
 pub(super) fn favourite(state: &mut State, arguments: &str) -> Outcome {
@@ -87,7 +88,7 @@ pub(super) fn offline(state: &mut State, arguments: &str) -> Outcome {
     if arguments == "delete" {
         sync::delete(state);
         state.show_flash("the offline copy is deleted; /offline off also stops new ones");
-        return Ok(Vec::new());
+        return Ok(());
     }
     let offline = &mut state.offline;
     offline.is_turned_off = match arguments {
@@ -114,20 +115,20 @@ pub(super) fn offline(state: &mut State, arguments: &str) -> Outcome {
         "the owner has turned off storing offline copies for this team"
     };
     state.show_flash(text);
-    Ok(Vec::new())
+    Ok(())
 }
 
 pub(super) fn plain(state: &mut State) -> Outcome {
-    state.plain = !state.plain;
-    state.device.plain = state.plain && state.ssh.is_in_use;
+    state.display.is_plain = !state.display.is_plain;
+    state.device.plain = state.display.is_plain && state.ssh.is_in_use;
     state.show_flash(if state.device.plain {
         "texts are shown as they were typed; a remembered key keeps that"
-    } else if state.plain {
+    } else if state.display.is_plain {
         "texts are shown as they were typed; to keep that, set plain = true under [tui] in config.toml"
     } else {
         "texts are formatted"
     });
-    Ok(Vec::new())
+    Ok(())
 }
 
 pub(super) fn theme(state: &mut State, arguments: &str) -> Outcome {
@@ -144,9 +145,11 @@ pub(super) fn theme(state: &mut State, arguments: &str) -> Outcome {
         }
         (true, _) => format!("to keep it, set theme = \"{ground}\" under [tui] in config.toml"),
     });
-    Ok(vec![Effect::Redraw])
+    state.effects.push(Effect::Redraw);
+    Ok(())
 }
 
-pub(super) fn quit(_: &mut State) -> Outcome {
-    Ok(vec![Effect::Quit])
+pub(super) fn quit(state: &mut State) -> Outcome {
+    state.effects.push(Effect::Quit);
+    Ok(())
 }

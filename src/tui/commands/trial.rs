@@ -35,7 +35,7 @@ pub(super) fn run(state: &mut State, arguments: &str) -> Outcome {
     if let Some(at) = lobby {
         navigation::show_room(state, at);
     }
-    Ok(Vec::new())
+    Ok(())
 }
 
 fn show_steps(state: &mut State) -> Outcome {
@@ -50,5 +50,5 @@ fn show_steps(state: &mut State) -> Outcome {
     let room = state.room().map(|room| room.name.clone());
     state.add_note(&room.unwrap_or_default(), text);
     reader::to_newest(state);
-    Ok(Vec::new())
+    Ok(())
 }

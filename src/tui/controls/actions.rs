@@ -25,15 +25,15 @@ use crate::writing::{editor, sending};
 const DOUBLE_INTERRUPT: Duration = Duration::from_secs(2);
 
 /// Performs an action that a key or the room switcher requests.
-pub(crate) fn perform(state: &mut State, action: Action) -> Vec<Effect> {
+pub(crate) fn perform(state: &mut State, action: Action) {
     let outcome = try_to_perform(state, action);
-    state.flash_if_failed(outcome)
+    state.flash_if_failed(outcome);
 }
 
 fn try_to_perform(state: &mut State, action: Action) -> Outcome {
     match action {
-        Action::Send => return Ok(submit(state)),
-        Action::Resend => return Ok(attaching::resend(state)),
+        Action::Send => submit(state),
+        Action::Resend => attaching::resend(state),
         Action::EditLast => {
             selection::leave(state);
             sending::begin_edit(state);
@@ -45,7 +45,7 @@ fn try_to_perform(state: &mut State, action: Action) -> Outcome {
         Action::Down => line_down(state),
         Action::Attach => return attaching::attach(state),
         Action::Detach => return attaching::detach(state),
-        Action::Editor => return Ok(editor::begin(state)),
+        Action::Editor => editor::begin(state),
 
         Action::PageUp => {
             reader::scroll(state, -screen::page_rows(state));
@@ -74,9 +74,8 @@ fn try_to_perform(state: &mut State, action: Action) -> Outcome {
         Action::MarkUnread => return commands::run(state, "unread"),
         Action::Follow => return message_actions::toggle_follow(state),
         Action::Acknowledge => {
-            let effects = commands::run(state, "ack")?;
+            commands::run(state, "ack")?;
             selection::leave(state);
-            return Ok(effects);
         }
         Action::SaveForLater => {
             commands::run(state, "save")?;
@@ -95,7 +94,7 @@ fn try_to_perform(state: &mut State, action: Action) -> Outcome {
 
         Action::PreviousRoom => navigation::show_adjacent(state, -1),
         Action::NextRoom => navigation::show_adjacent(state, 1),
-        Action::ActiveRoom => return Ok(next_unread::show(state)),
+        Action::ActiveRoom => next_unread::show(state),
         Action::LastRoom => navigation::show_previous(state),
         Action::Room(number) => list::show_numbered(state, number),
         Action::Back => return back::go(state),
@@ -104,27 +103,27 @@ fn try_to_perform(state: &mut State, action: Action) -> Outcome {
 
         Action::Switcher => switcher_list::open(state),
         Action::Help | Action::PaneHelp => state.open_help(""),
-        Action::PaneLeave if state.monitor.is_whole_program => return Ok(vec![Effect::Quit]),
+        Action::PaneLeave if state.monitor.is_whole_program => state.effects.push(Effect::Quit),
         Action::Monitor | Action::PaneLeave => monitor::toggle(state),
         Action::PaneFilter => {
             state.monitor.is_typing_filter = true;
             state.monitor.detail = None;
         }
         Action::AltPrefix => {
-            state.adds_alt = true;
+            state.input.adds_alt = true;
             state.show_flash("the next key counts as pressed with Alt");
         }
         Action::Suspend => state.shell.wants_suspend = true,
-        Action::Redraw => return Ok(vec![Effect::Redraw]),
+        Action::Redraw => state.effects.push(Effect::Redraw),
         Action::Cancel if state.composer().purpose == Purpose::New => state.close_thread(),
         Action::Cancel => state.composer_mut().leave(),
-        Action::Interrupt => return Ok(interrupt(state)),
-        Action::Quit => return Ok(vec![Effect::Quit]),
+        Action::Interrupt => interrupt(state),
+        Action::Quit => state.effects.push(Effect::Quit),
         // Other modules handle these actions, because their keys work only in the monitoring pane, in a list, while a
         // message is selected, or after a question.
         Action::Pane(_) | Action::Choice(_) | Action::Message(_) | Action::Confirm => {}
     }
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Handles the Up key, which normally moves the cursor one line up. In an empty composer, it starts editing the user's
@@ -133,7 +132,7 @@ fn try_to_perform(state: &mut State, action: Action) -> Outcome {
 fn line_up(state: &mut State) {
     let last_is_stored = !sending::has_pending(state);
     let last_own = sending::last_own(state).ok().filter(|_| last_is_stored);
-    let browses = state.sent_lines.is_browsing();
+    let browses = state.input.sent_lines.is_browsing();
     let composer = state.composer_mut();
     if composer.up() {
         return;
@@ -147,13 +146,13 @@ fn line_up(state: &mut State) {
     }
     let waits = !last_is_stored && composer.is_empty() && !browses;
     let shown = composer.text();
-    let Some(at) = state.sent_lines.previous(&shown) else {
+    let Some(at) = state.input.sent_lines.previous(&shown) else {
         return;
     };
     if waits {
         state.show_flash("your last message is not sent yet: this will be another one");
     }
-    if let Some(line) = state.sent_lines.recall(at) {
+    if let Some(line) = state.input.sent_lines.recall(at) {
         state.composer_mut().recall(&line);
     }
 }
@@ -164,10 +163,10 @@ fn line_down(state: &mut State) {
         return;
     }
     let composer = state.composer();
-    if !state.sent_lines.is_browsing() || !(composer.is_empty() || composer.is_recalled()) {
+    if !state.input.sent_lines.is_browsing() || !(composer.is_empty() || composer.is_recalled()) {
         return;
     }
-    match state.sent_lines.forward() {
+    match state.input.sent_lines.forward() {
         Some(line) => state.composer_mut().recall(&line),
         None => state.composer_mut().reset(),
     }
@@ -183,35 +182,35 @@ fn newest_or_end(state: &mut State) {
 
 /// Handles Ctrl+C. Does only the first of these that applies: cancel an edit, clear the text (undo restores it), cancel
 /// a reply, or quit on the second press.
-fn interrupt(state: &mut State) -> Vec<Effect> {
+fn interrupt(state: &mut State) {
     let composer = state.composer_mut();
     match composer.purpose {
         Purpose::Edit(_) => composer.leave(),
         Purpose::New if composer.has_only_stashed_text() => {
             composer.reset();
-            state.sent_lines.stop_browsing();
+            state.input.sent_lines.stop_browsing();
         }
         Purpose::New | Purpose::Reply(_) if !composer.is_empty() => {
             composer.set_text("");
-            state.sent_lines.stop_browsing();
+            state.input.sent_lines.stop_browsing();
         }
         Purpose::Reply(_) => composer.leave(),
-        Purpose::New => return interrupt_twice(state),
+        Purpose::New => interrupt_twice(state),
     }
-    Vec::new()
 }
 
-pub(crate) fn interrupt_twice(state: &mut State) -> Vec<Effect> {
+pub(crate) fn interrupt_twice(state: &mut State) {
     let now = state.now;
     let again = state
-        .interrupted
+        .input
+        .interrupted_at
         .is_some_and(|before| before.is_within_last(DOUBLE_INTERRUPT, now));
     if again {
-        return vec![Effect::Quit];
+        state.effects.push(Effect::Quit);
+        return;
     }
-    state.interrupted = Some(now);
+    state.input.interrupted_at = Some(now);
     let key = state.keys.first(Action::Interrupt);
     let word = format!("{} again quits", key.unwrap_or_default());
     state.show_flash_for(DOUBLE_INTERRUPT, word);
-    Vec::new()
 }

@@ -1,7 +1,6 @@
 //! Goes back to the place before the last change of rooms or jump: its scroll position, thread and search results.
 
 use crate::dialogs::search;
-use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::state::{Overlay, State};
 use crate::model::unread::Opening;
@@ -18,15 +17,12 @@ pub(crate) fn go(state: &mut State) -> Outcome {
     state.overlay = Overlay::None;
     state.monitor.open = false;
     selection::leave(state);
-    let effects = match &visit.anchor {
+    match &visit.anchor {
         Some(id) if state.rooms[at].timeline.position(id).is_none() => {
             links::go_to(state, &visit.room, id)
         }
-        Some(_) | None => {
-            navigation::show_room(state, at);
-            Vec::new()
-        }
-    };
+        Some(_) | None => navigation::show_room(state, at),
+    }
     match &visit.search {
         Some(query) if *query == state.search.query => state.overlay = Overlay::Search,
         Some(query) => search::open(state, query),
@@ -34,17 +30,17 @@ pub(crate) fn go(state: &mut State) -> Outcome {
     }
     state.personal.visits = visits;
     state.personal.returning = Some(visit);
-    Ok(effects)
+    Ok(())
 }
 
 /// Restores the place once its messages are loaded. The client calls this after each event.
-pub(crate) fn follow_up(state: &mut State) -> Vec<Effect> {
+pub(crate) fn follow_up(state: &mut State) {
     let Some(room) = state.rooms.get_mut(state.active) else {
-        return Vec::new();
+        return;
     };
     let is_loading = state.destination.is_some() || room.jump_after_join.is_some();
     let Some(visit) = state.personal.returning.take_if(|_| !is_loading) else {
-        return Vec::new();
+        return;
     };
     if visit.room != room.name
         || visit
@@ -52,7 +48,7 @@ pub(crate) fn follow_up(state: &mut State) -> Vec<Effect> {
             .as_ref()
             .is_some_and(|id| room.timeline.position(id).is_none())
     {
-        return Vec::new();
+        return;
     }
     reader::restore(room, visit.position);
     // Messages above the place may have become unread since. As after a jump, they stay so.
@@ -66,8 +62,7 @@ pub(crate) fn follow_up(state: &mut State) -> Vec<Effect> {
     if let Some(id) = jumped_to {
         reader::mark(room, id);
     }
-    visit
-        .thread
-        .and_then(|(root, position)| pane::open_at(state, root, position).ok())
-        .unwrap_or_default()
+    if let Some((root, position)) = visit.thread {
+        let _ = pane::open_at(state, root, position);
+    }
 }

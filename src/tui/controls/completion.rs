@@ -17,7 +17,7 @@ const WORDS_MAX: usize = 50;
 
 /// Replaces the word before the cursor with the next candidate, or with the previous one if `back` is true.
 pub fn complete_next(state: &mut State, back: bool) {
-    let completion = match state.completion.take() {
+    let completion = match state.input.completion.take() {
         Some(mut going) => {
             // Undo the insertion of the previous candidate before inserting the next one. That way, a single undo
             // always restores the typed word, however many candidates the user has seen.
@@ -38,7 +38,7 @@ pub fn complete_next(state: &mut State, back: bool) {
     let word = &completion.words[completion.at].text;
     let composer = state.composer_mut();
     composer.replace_before(completion.chars, word);
-    state.completion = Some(completion);
+    state.input.completion = Some(completion);
 }
 
 /// Replaces the path that the user has `typed` behind `/file` with the first of `paths`.
@@ -56,7 +56,7 @@ pub(crate) fn offer_paths(state: &mut State, typed: &str, paths: &[String]) {
     let chars = typed[name_start..].chars().count();
     state.composer_mut().replace_before(chars, &first.text);
     // Behind the only folder that fits, the next Tab lists its files.
-    state.completion = (words.len() > 1).then_some(Completion {
+    state.input.completion = (words.len() > 1).then_some(Completion {
         words,
         at: 0,
         chars,
@@ -286,7 +286,7 @@ fn emoji_candidates(name: &str) -> Vec<Candidate> {
 /// Returns the rooms that the user has joined, then other rooms from the node's list.
 fn room_candidates(state: &State, begun: &str, sign: &str) -> Vec<Candidate> {
     let open = state.rooms.iter().filter(|room| !room.is_conversation());
-    let told = state.known_rooms.iter().map(String::as_str);
+    let told = state.room_list.names.iter().map(String::as_str);
     let names = open.map(|room| room.name.as_str()).chain(told);
     let words = distinct(names.filter(|name| starts_with(name, begun)));
     words

@@ -9,19 +9,19 @@ use crate::view::help;
 
 const QUERY_CHARS_MAX: usize = 200;
 
-pub(crate) fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
+pub(crate) fn press(state: &mut State, key: &KeyEvent) {
     let page = help::page_rows(state);
     let last = help::last_row(state);
     let Overlay::Help { row } = &mut state.overlay else {
-        return Vec::new();
+        return;
     };
-    let query = &mut state.help_query;
+    let query = &mut state.input.help_query;
     match (state.keys.action(key), typed(key)) {
         (Some(Action::PageDown), _) => *row = (*row + page).min(last),
         (Some(Action::PageUp), _) => *row = row.saturating_sub(page),
         (Some(Action::Down | Action::ScrollDown), _) => *row = (*row + 1).min(last),
         (Some(Action::Up | Action::ScrollUp), _) => *row = row.saturating_sub(1),
-        (Some(Action::Quit), _) => return vec![Effect::Quit],
+        (Some(Action::Quit), _) => state.effects.push(Effect::Quit),
         (Some(Action::Edit(TextEdit::Backspace)), _) => {
             query.pop();
             *row = 0;
@@ -37,5 +37,4 @@ pub(crate) fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
         }
         _ => state.overlay = Overlay::None,
     }
-    Vec::new()
 }

@@ -36,7 +36,7 @@ pub fn perform(state: &mut State, message_action: MessageAction) -> Outcome {
             if is_cut && state.is_online() {
                 reader::to_newest(state);
                 reader::seek(state, Destination::NewestMessage);
-                return Ok(Vec::new());
+                return Ok(());
             }
             move_by(state, false, usize::MAX);
         }
@@ -52,14 +52,14 @@ pub fn perform(state: &mut State, message_action: MessageAction) -> Outcome {
         }
         MessageAction::Copy => {
             let text = message_text(state)?;
-            return Ok(copy(state, &text));
+            copy(state, &text);
         }
         MessageAction::CopyLinks => {
             let links = link_addresses(&message_text(state)?);
             if links.is_empty() {
                 return Err("this message has no links".to_owned());
             }
-            return Ok(copy(state, &links.join("\n")));
+            copy(state, &links.join("\n"));
         }
         MessageAction::Edit => return edit(state),
         MessageAction::Delete => {
@@ -68,16 +68,15 @@ pub fn perform(state: &mut State, message_action: MessageAction) -> Outcome {
         }
         MessageAction::Resend => {
             let nonce = failed_message(state)?;
-            let effects = outbox::resend(state, |own| own.nonce == nonce);
+            outbox::resend(state, |own| own.nonce == nonce);
             leave(state);
-            return Ok(effects);
         }
         MessageAction::Discard => {
             failed_message(state)?;
             ask_for_confirmation(state);
         }
     }
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Selects the message that the selected one replies to, however old it is, or else follows its link to a message.
@@ -90,9 +89,9 @@ fn go_to_replied(state: &mut State) -> Outcome {
         .as_deref()
         .and_then(message_links::first_in);
     if let (None, Some(id)) = (&answered, linked) {
-        let effects = links::open(state, id)?;
+        links::open(state, id)?;
         leave(state);
-        return Ok(effects);
+        return Ok(());
     }
     let id = answered.ok_or("this message is not a reply")?;
     let room = state
@@ -101,20 +100,20 @@ fn go_to_replied(state: &mut State) -> Outcome {
     if room.timeline.position(&id).is_some() && !room.timeline.is_folded(&id) {
         room.timeline.reveal(&id);
         choose(state, MessageTarget::Post(id));
-        return Ok(Vec::new());
+        return Ok(());
     }
     let name = room.name.clone();
     jump::to(state, &name, &id);
-    Ok(Vec::new())
+    Ok(())
 }
 
 fn reply_in_thread(state: &mut State) -> Outcome {
     let id = stored_message(state)?.message.id.clone();
-    let effects = pane::open(state, id.clone())?;
+    pane::open(state, id.clone())?;
     if let Some(pane) = state.thread.as_deref_mut().filter(|pane| pane.root != id) {
         pane.room.composer.reply(id);
     }
-    Ok(effects)
+    Ok(())
 }
 
 fn reply(state: &mut State) -> Outcome {
@@ -123,7 +122,7 @@ fn reply(state: &mut State) -> Outcome {
     if let Some(room) = state.room_mut() {
         room.composer.reply(id);
     }
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Returns the text of the selected message.
@@ -137,11 +136,11 @@ fn message_text(state: &State) -> Result<String, String> {
 }
 
 /// Copies the text to the terminal's clipboard and returns to the composer.
-fn copy(state: &mut State, text: &str) -> Vec<Effect> {
+fn copy(state: &mut State, text: &str) {
     let text = clean_to_edit(text);
     let bytes = text.floor_char_boundary(COPY_BYTES_MAX);
     leave(state);
-    vec![Effect::Copy(text[..bytes].to_owned())]
+    state.effects.push(Effect::Copy(text[..bytes].to_owned()));
 }
 
 /// Tells the user whether the text was copied.
@@ -163,7 +162,7 @@ pub fn copied(state: &mut State, chars: usize, arrives: bool) {
 pub fn toggle_follow(state: &mut State) -> Outcome {
     following::toggle(state, stored_message(state)?.message.id.clone())?;
     leave(state);
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Begins a line such as `/remind` as an answer to the selected message, which the command then takes.
@@ -171,15 +170,15 @@ pub fn begin_command(state: &mut State, start: &str) -> Outcome {
     if !state.composer().is_idle() {
         return Err("you have a draft here: send or clear it first".to_owned());
     }
-    let effects = reply(state)?;
+    reply(state)?;
     state.composer_mut().insert(start);
-    Ok(effects)
+    Ok(())
 }
 
 pub fn show_author(state: &mut State) -> Outcome {
     card::open(state, stored_message(state)?.message.uid.clone())?;
     leave(state);
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Pins the selected message, or unpins it.
@@ -187,13 +186,13 @@ pub fn toggle_pin(state: &mut State) -> Outcome {
     let message = &stored_message(state)?.message;
     let id = message.id.clone();
     let is_pinned = pins::is_pinned(message);
-    let effects = if is_pinned {
-        state.ask_to_remove(Removal::Pin, id)?
+    if is_pinned {
+        state.ask_to_remove(Removal::Pin, id)?;
     } else {
-        pins::pin(state, id)?
-    };
+        pins::pin(state, id)?;
+    }
     leave(state);
-    Ok(effects)
+    Ok(())
 }
 
 /// Loads one of the user's messages into the composer: a stored message to edit it, a failed one to send it again.
@@ -216,13 +215,15 @@ fn edit(state: &mut State) -> Outcome {
         }
         // The text has moved from the outbox into the composer, where it is a draft. Save the drafts first, so that a
         // crash before the outbox is saved does not lose the text.
-        return Ok(vec![Effect::KeepDrafts(OnDisk::Now), state.save_outbox()]);
+        state.effects.push(Effect::KeepDrafts(OnDisk::Now));
+        state.save_outbox();
+        return Ok(());
     }
     let id = own_message(state)?;
     // Load the text into the composer first, because ending the selection may unload this message from the timeline.
     sending::edit_in_composer(state, id);
     leave(state);
-    Ok(Vec::new())
+    Ok(())
 }
 
 fn ask_for_confirmation(state: &mut State) {
@@ -235,12 +236,13 @@ fn ask_for_confirmation(state: &mut State) {
 pub fn delete(state: &mut State) -> Outcome {
     if let Ok(nonce) = failed_message(state) {
         leave(state);
-        return Ok(outbox::discard(state, |own| own.nonce == nonce));
+        outbox::discard(state, |own| own.nonce == nonce);
+        return Ok(());
     }
     let id = deletable_message(state)?;
-    let effects = sending::delete(state, id)?;
+    sending::delete(state, id)?;
     leave(state);
-    Ok(effects)
+    Ok(())
 }
 
 /// Returns the selected message if the user may try to delete it. For messages of other users, the node makes the final

@@ -51,22 +51,28 @@ pub(crate) fn takes(state: &State, input: PanelInput<'_>) -> bool {
 }
 
 /// Handles the keys that close, quit and redraw in every panel, and leaves all other input to the panel's handler.
-pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
+pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) {
     if let PanelInput::Key(key) = input
         && !matches!(state.panel, Some(Panel::SecondFactor(_) | Panel::Admin(_)))
     {
         match (state.keys.choice(key), state.keys.action(key)) {
             (Some(ListAction::Leave), _) | (None, Some(Action::Cancel | Action::Interrupt)) => {
                 state.panel = state.panel.take().and_then(Panel::below);
-                return Vec::new();
+                return;
             }
-            (None, Some(Action::Quit)) => return vec![Effect::Quit],
-            (None, Some(Action::Redraw)) => return vec![Effect::Redraw],
+            (None, Some(Action::Quit)) => {
+                state.effects.push(Effect::Quit);
+                return;
+            }
+            (None, Some(Action::Redraw)) => {
+                state.effects.push(Effect::Redraw);
+                return;
+            }
             _ => {}
         }
     }
     match &state.panel {
-        None => Vec::new(),
+        None => {}
         Some(Panel::Admin(_)) => crate::admin::input::handle(state, input),
         Some(Panel::Image(_)) => reading::handle_in_viewer(state, input),
         Some(Panel::KeyQuestion(..)) => key_question::handle(state, input),

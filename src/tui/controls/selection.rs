@@ -6,7 +6,6 @@ use super::actions::{interrupt_twice, perform};
 use super::message_actions;
 use crate::input::keys::{Action, MessageAction, typed};
 use crate::input::keys::{HelpSection, ListAction};
-use crate::model::event::Effect;
 use crate::model::state::State;
 use crate::reading::selection::{chosen_pointer, follow, leave};
 use crate::threads::pane;
@@ -14,50 +13,55 @@ use crate::threads::pane;
 const LEAVE: Action = Action::Message(MessageAction::Leave);
 
 /// Handles a key while a message is selected.
-pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
+pub fn press(state: &mut State, key: &KeyEvent) {
     let action = state.keys.message_action(key);
     if let Some(id) = chosen_pointer(state)
         .filter(|_| opens_thread(state, key))
         .cloned()
     {
         let outcome = pane::open(state, id);
-        return state.flash_if_failed(outcome);
+        state.flash_if_failed(outcome);
+        return;
     }
     let Some(selection) = &mut state.selection else {
-        return Vec::new();
+        return;
     };
     let sure = std::mem::take(&mut selection.deleting);
     let outcome = match action {
         Some(Action::Confirm) if sure => message_actions::delete(state),
         // While a deletion waits for confirmation, any other key only cancels it.
-        _ if sure => Ok(Vec::new()),
+        _ if sure => Ok(()),
         Some(Action::Message(message_action)) => message_actions::perform(state, message_action),
         Some(Action::Cancel | Action::Select) => {
             leave(state);
-            Ok(Vec::new())
+            Ok(())
         }
         Some(Action::Interrupt) => {
             leave(state);
-            Ok(interrupt_twice(state))
+            interrupt_twice(state);
+            Ok(())
         }
         Some(Action::Newest | Action::NewestOrEnd) => {
             message_actions::perform(state, MessageAction::Last)
         }
         // An unfolded message may not fit the view, and has to stay selected.
-        Some(action @ Action::Unfold) => Ok(perform(state, action)),
+        Some(action @ Action::Unfold) => {
+            perform(state, action);
+            Ok(())
+        }
         Some(action) => {
-            let effects = perform(state, action);
+            perform(state, action);
             follow(state);
-            Ok(effects)
+            Ok(())
         }
         None => match (typed(key), state.keys.first(LEAVE)) {
             (Some(c), Some(back)) => Err(format!(
                 "{c} does nothing here: {back} goes back to writing"
             )),
-            (None, _) | (_, None) => Ok(Vec::new()),
+            (None, _) | (_, None) => Ok(()),
         },
     };
-    state.flash_if_failed(outcome)
+    state.flash_if_failed(outcome);
 }
 
 /// On a pointer, Enter and all actions for a message open the thread, so that none acts on a reply that is not shown.

@@ -42,7 +42,7 @@ const ROOM_COMMANDS: [TerminalCommand; 12] = [
 
 /// Handles Enter: sends the composer's text or runs its command. If that fails, the text stays in the composer and the
 /// user sees the reason.
-pub fn submit(state: &mut State) -> Vec<Effect> {
+pub fn submit(state: &mut State) {
     let room = state.room().map(|room| room.name.clone());
     let is_in_thread = state.thread.is_some();
     let has_files = state.attached().is_some();
@@ -50,10 +50,11 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
     let text = composer.text_with_files();
     let purpose = composer.purpose.clone();
     if text.trim().is_empty() && !has_files {
-        return Vec::new();
+        return;
     }
     let is_password = |chosen: &Password| chosen.as_str() == text.trim();
     if state
+        .sign_in
         .chosen_password
         .take()
         .as_ref()
@@ -61,37 +62,38 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
     {
         state.composer_mut().reset();
         state.flash_news("that was your new password: it was not sent");
-        return Vec::new();
+        return;
     }
     let composer = state.composer_mut();
     if matches!(purpose, Purpose::Edit(_)) && composer.is_unchanged() {
         composer.leave();
-        return Vec::new();
+        return;
     }
     if looks_up_full_name(state, &text) {
-        return Vec::new();
+        return;
     }
     let Some(line) = with_user_names(state, &text) else {
-        return Vec::new();
+        return;
     };
     // Take the text out of the composer first, because a command may leave the room or load another text into the
     // composer.
     let previous = state.composer_mut().take();
     // Clear the flash, because it refers to the previous input.
     state.flash = None;
-    let queued = state.unsent.len();
+    let queued = state.outbox.entries.len();
     let outcome = match purpose {
         Purpose::New => send_or_run(state, &line, None),
         Purpose::Reply(id) => send_or_run(state, &line, Some(id)),
         Purpose::Edit(id) => edit(state, id, &line),
     };
     match outcome {
-        Ok(mut effects) => {
+        Ok(()) => {
             let here = room
                 .and_then(|name| state.find(&name))
                 .filter(|_| !is_in_thread);
-            let draft = here.and_then(|room| room.draft.take());
-            effects.extend(draft.map(|_| Effect::KeepDrafts(OnDisk::Later)));
+            if here.and_then(|room| room.draft.take()).is_some() {
+                state.effects.push(Effect::KeepDrafts(OnDisk::Later));
+            }
             // `/file` adds to a reply, and does not end it.
             let is_attaching = matches!(state.files.jobs.back(), Some(FileJob::Open(..)));
             if is_attaching && previous.purpose != Purpose::New {
@@ -99,19 +101,19 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
             }
             let text = previous.text();
             if !text.is_empty() && !commands::may_contain_password(&text) {
-                state.sent_lines.push(text);
+                state.input.sent_lines.push(text);
             }
             // The room will not show a reply, so its thread opens.
-            let answered = state.unsent.get(queued).and_then(|own| own.reply_to());
+            let answered = state
+                .outbox
+                .entries
+                .get(queued)
+                .and_then(|own| own.reply_to());
             if let Some(id) = answered.filter(|_| state.shows_folded_room()).cloned() {
-                effects.extend(pane::open(state, id).unwrap_or_default());
+                let _ = pane::open(state, id);
             }
-            effects
         }
-        Err(why) if commands::may_contain_password(&text) => {
-            state.flash_error(why);
-            Vec::new()
-        }
+        Err(why) if commands::may_contain_password(&text) => state.flash_error(why),
         Err(why) => {
             *state.composer_mut() = previous;
             // People type on without looking, and their next word must not join the last one of the unsent text.
@@ -123,9 +125,8 @@ pub fn submit(state: &mut State) -> Vec<Effect> {
                 state.composer_mut().insert(" ");
             }
             let is_command = matches!(TypedLine::parse(&text), TypedLine::Command(_));
-            state.refused = is_command.then(|| state.composer().text_with_files());
+            state.input.refused_line = is_command.then(|| state.composer().text_with_files());
             state.flash_error(why);
-            Vec::new()
         }
     }
 }
@@ -223,7 +224,8 @@ fn looks_up_full_name(state: &mut State, text: &str) -> bool {
             return Err("not sent, because the line has changed".to_owned());
         }
         state.intent.names_looked_up = done + 1;
-        Ok(submit(state))
+        submit(state);
+        Ok(())
     });
     asked.is_ok()
 }

@@ -14,7 +14,6 @@ use super::submit::with_signs;
 use super::switcher_list::update_switcher;
 pub use super::switcher_list::{apply_rooms, in_sight};
 use crate::input::keys::Action;
-use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::picker::PickerAction;
 use crate::model::state::{Overlay, State};
@@ -56,73 +55,74 @@ const GUARDED_COMMANDS: &[TerminalCommand] = &[
     TerminalCommand::Unpin,
 ];
 
-pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
+pub fn press(state: &mut State, key: &KeyEvent) {
     let Overlay::Switcher(switcher) = &mut state.overlay else {
-        return Vec::new();
+        return;
     };
     let pressed = if state.keys.action(key) == Some(Action::Switcher) {
         PickerAction::Close
     } else {
-        let in_sight = in_sight(state.size);
+        let in_sight = in_sight(state.window.size);
         switcher.list.press(&state.keys, key, in_sight)
     };
-    handle_pressed(state, pressed)
+    handle_pressed(state, pressed);
 }
 
-pub fn insert_text(state: &mut State, text: &str) -> Vec<Effect> {
+pub fn insert_text(state: &mut State, text: &str) {
     let Overlay::Switcher(switcher) = &mut state.overlay else {
-        return Vec::new();
+        return;
     };
     let pressed = switcher.list.insert(text);
-    handle_pressed(state, pressed)
+    handle_pressed(state, pressed);
 }
 
-pub fn click(state: &mut State, at: Position) -> Vec<Effect> {
+pub fn click(state: &mut State, at: Position) {
     let Overlay::Switcher(switcher) = &mut state.overlay else {
-        return Vec::new();
+        return;
     };
-    let pressed = switcher.list.click(at, &layout::switcher(state.size), 1);
-    handle_pressed(state, pressed)
+    let pressed = switcher
+        .list
+        .click(at, &layout::switcher(state.window.size), 1);
+    handle_pressed(state, pressed);
 }
 
-fn handle_pressed(state: &mut State, pressed: PickerAction) -> Vec<Effect> {
+fn handle_pressed(state: &mut State, pressed: PickerAction) {
     let is_searching = on_demand::is_searching(state);
     if let Overlay::Switcher(switcher) = &mut state.overlay {
         switcher.is_accepted =
             is_searching && switcher.list.at == 0 && matches!(pressed, PickerAction::Accept);
         if switcher.is_accepted {
-            return Vec::new();
+            return;
         }
     }
     match pressed {
-        PickerAction::Accept => return accept(state),
+        PickerAction::Accept => accept(state),
         PickerAction::Close => state.overlay = Overlay::None,
-        PickerAction::Move(by) => {
-            update_switcher(state, |switcher, state| switcher.move_by(by, state.size))
-        }
+        PickerAction::Move(by) => update_switcher(state, |switcher, state| {
+            switcher.move_by(by, state.window.size)
+        }),
         PickerAction::Typed => update_switcher(state, Switcher::find),
-        PickerAction::Program(effect) => return vec![effect],
+        PickerAction::Program(effect) => state.effects.push(effect),
         PickerAction::Nothing => {}
     }
-    Vec::new()
 }
 
 /// Takes the best match once the node has answered. Until then, it may be somebody with a similar name.
-pub(crate) fn accept_waiting(state: &mut State) -> Vec<Effect> {
+pub(crate) fn accept_waiting(state: &mut State) {
     match &state.overlay {
         Overlay::Switcher(switcher) if switcher.is_accepted && state.is_online() => {
             handle_pressed(state, PickerAction::Accept)
         }
-        _ => Vec::new(),
+        _ => {}
     }
 }
 
-fn accept(state: &mut State) -> Vec<Effect> {
+fn accept(state: &mut State) {
     let Overlay::Switcher(switcher) = &mut state.overlay else {
-        return Vec::new();
+        return;
     };
     let Some(entry) = switcher.list.chosen() else {
-        return Vec::new();
+        return;
     };
     let target = entry.target.clone();
     let line = switcher.list.input.text();
@@ -132,13 +132,13 @@ fn accept(state: &mut State) -> Vec<Effect> {
             state.show_flash(format!(
                 "to run this command, type it with its slash: /{name}"
             ));
-            return Vec::new();
+            return;
         }
         let arguments = arguments(&line, command);
         if arguments.is_none() && wants_arguments(command) {
             switcher.list.input.set_text(&format!("/{name} "));
             update_switcher(state, Switcher::find);
-            return Vec::new();
+            return;
         }
     }
     let switcher = std::mem::take(&mut state.overlay);
@@ -158,7 +158,7 @@ fn accept(state: &mut State) -> Vec<Effect> {
     if outcome.is_err() && leads_elsewhere {
         state.overlay = switcher;
     }
-    state.flash_if_failed(outcome)
+    state.flash_if_failed(outcome);
 }
 
 fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
@@ -173,7 +173,7 @@ fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
         EntryTarget::Open(name) => match state.index_of(name) {
             Some(at) => {
                 navigation::show_room(state, at);
-                Ok(Vec::new())
+                Ok(())
             }
             None => Err(format!("you are not in {name} any more")),
         },
@@ -181,7 +181,7 @@ fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
         EntryTarget::Person(name) => {
             let name = UserName::parse(name).map_err(|refusal| refusal.message)?;
             membership::open_conversation(state, &name);
-            Ok(Vec::new())
+            Ok(())
         }
         EntryTarget::Former { room, name } => {
             membership::show_conversation(state, |state| {
@@ -189,13 +189,16 @@ fn open_target(state: &mut State, target: &EntryTarget, line: &str) -> Outcome {
                 state.rooms[at].called = Some(name.clone());
                 at
             });
-            Ok(Vec::new())
+            Ok(())
         }
         EntryTarget::Enter(name) => {
             let name = RoomRef::parse(name).map_err(|refusal| refusal.message)?;
             unknown_room::join(state, name)
         }
-        EntryTarget::Act(action) => Ok(perform(state, *action)),
+        EntryTarget::Act(action) => {
+            perform(state, *action);
+            Ok(())
+        }
         EntryTarget::Command(command) => {
             let name = command.row().name();
             let arguments = arguments(line, *command).unwrap_or_default();

@@ -56,7 +56,9 @@ pub fn apply_rooms(state: &mut State, rooms: &[RoomInfo]) {
         switcher.find(state);
         let mut found = switcher.list.found.iter();
         let at = found.position(|entry| Some(&entry.target) == chosen.as_ref());
-        switcher.list.choose(at.unwrap_or(0), in_sight(state.size));
+        switcher
+            .list
+            .choose(at.unwrap_or(0), in_sight(state.window.size));
     });
 }
 

@@ -62,9 +62,14 @@ pub(crate) fn show_frame(state: &mut State, frame: ServerFrame) {
 
 pub(crate) fn password_replaced(state: &mut State, until: Ts) {
     let is_known = |known: &PasswordNotice| known.until == until;
-    if !state.replaced_password.as_ref().is_some_and(is_known) {
+    if !state
+        .account
+        .replaced_password
+        .as_ref()
+        .is_some_and(is_known)
+    {
         let is_shown = false;
-        state.replaced_password = Some(PasswordNotice { until, is_shown });
+        state.account.replaced_password = Some(PasswordNotice { until, is_shown });
     }
     show_replaced_password(state);
 }
@@ -74,7 +79,7 @@ pub(crate) fn password_replaced(state: &mut State, until: Ts) {
 /// after it has loaded a room.
 pub fn show_replaced_password(state: &mut State) {
     let is_loaded = state.room().is_some_and(|room| !room.fresh);
-    if let Some(notice) = state.replaced_password.as_mut()
+    if let Some(notice) = state.account.replaced_password.as_mut()
         && is_loaded
         && !std::mem::replace(&mut notice.is_shown, true)
     {

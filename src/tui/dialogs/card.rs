@@ -7,7 +7,6 @@ use chat_protocol::server::Message;
 use chat_protocol::{Uid, UserName, request};
 
 use crate::input::keys::ListAction;
-use crate::model::event::Effect;
 use crate::model::files::FileJob;
 use crate::model::files::previews::{Graphics, Preview};
 use crate::model::outcome::Outcome;
@@ -27,11 +26,10 @@ pub fn open(state: &mut State, uid: Uid) -> Outcome {
             watch: Some(true),
         })
         .then(move |state, found| {
-            let effects = directory::update(state, found.people);
+            directory::update(state, found.people);
             if let Err(why) = show(state, uid) {
                 state.show_flash(why);
             }
-            effects
         })
 }
 
@@ -66,7 +64,7 @@ fn show(state: &mut State, uid: Uid) -> Outcome {
         last_wrote: None,
         picture: Vec::new(),
     })));
-    Ok(Vec::new())
+    Ok(())
 }
 
 fn shown<'a>(state: &'a mut State, uid: &Uid) -> Option<&'a mut Card> {
@@ -96,18 +94,17 @@ pub fn picture_encoded(state: &mut State, uid: &Uid, preview: Result<Preview, St
 }
 
 /// Enter opens the conversation with the person, and a click closes the card.
-pub fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
+pub fn handle(state: &mut State, input: PanelInput<'_>) {
     let is_taken =
         matches!(input, PanelInput::Key(key) if state.keys.choice(key) == Some(ListAction::Take));
     let closed = state
         .panel
         .take_if(|_| is_taken || matches!(input, PanelInput::Click(_)));
     let Some(Panel::Card(card)) = closed.filter(|_| is_taken) else {
-        return Vec::new();
+        return;
     };
     let person = state.directory.people.get(&card.uid);
     if let Some(name) = person.and_then(|person| UserName::parse(&person.name).ok()) {
         membership::open_conversation(state, &name);
     }
-    Vec::new()
 }

@@ -102,13 +102,9 @@ fn open(state: &mut State, purpose: FactorPurpose, setup: Option<FactorSetup>, w
     })));
 }
 
-pub(crate) fn handle(
-    state: &mut State,
-    input: PanelInput<'_>,
-    send_password: SendPassword,
-) -> Vec<Effect> {
+pub(crate) fn handle(state: &mut State, input: PanelInput<'_>, send_password: SendPassword) {
     let Some(Panel::SecondFactor(prompt)) = &mut state.panel else {
-        return Vec::new();
+        return;
     };
     let mut insert = |text: &str| {
         let room = CHARS_MAX.saturating_sub(prompt.typed.chars().count());
@@ -119,13 +115,11 @@ pub(crate) fn handle(
     match input {
         PanelInput::Paste(text) => insert(text),
         PanelInput::Key(key) => match state.keys.action(key) {
-            Some(Action::Send) => return submit(state, send_password),
-            _ if state.keys.choice(key) == Some(ListAction::Take) => {
-                return submit(state, send_password);
-            }
+            Some(Action::Send) => submit(state, send_password),
+            _ if state.keys.choice(key) == Some(ListAction::Take) => submit(state, send_password),
             Some(Action::Cancel | Action::Interrupt) => cancel(state),
-            Some(Action::Quit) => return vec![Effect::Quit],
-            Some(Action::Redraw) => return vec![Effect::Redraw],
+            Some(Action::Quit) => state.effects.push(Effect::Quit),
+            Some(Action::Redraw) => state.effects.push(Effect::Redraw),
             Some(Action::Edit(TextEdit::Backspace)) => drop(prompt.typed.pop()),
             Some(Action::Edit(TextEdit::DeleteWordBack | TextEdit::KillToStart)) => {
                 prompt.typed.clear()
@@ -135,14 +129,13 @@ pub(crate) fn handle(
         },
         PanelInput::Wheel(_) | PanelInput::Click(_) => {}
     }
-    Vec::new()
 }
 
 fn cancel(state: &mut State) {
     state.panel = None;
-    if matches!(state.link, ConnectionState::NeedsName) {
+    if matches!(state.connection.status, ConnectionState::NeedsName) {
         let name = state.me.as_ref().map(|me| me.name.clone());
-        let name = name.or(state.refused_name.as_ref().map(ToString::to_string));
+        let name = name.or(state.sign_in.refused_name.as_ref().map(ToString::to_string));
         state.ask_name(
             &name.unwrap_or_default(),
             "Another name, or a code: /code CODE",
@@ -150,10 +143,10 @@ fn cancel(state: &mut State) {
     }
 }
 
-fn submit(state: &mut State, send_password: SendPassword) -> Vec<Effect> {
+fn submit(state: &mut State, send_password: SendPassword) {
     let has_input = |panel: &mut Panel| matches!(panel, Panel::SecondFactor(prompt) if !prompt.typed.is_empty());
     let Some(Panel::SecondFactor(prompt)) = state.panel.take_if(has_input) else {
-        return Vec::new();
+        return;
     };
     let FactorPrompt {
         purpose,
@@ -171,7 +164,7 @@ fn submit(state: &mut State, send_password: SendPassword) -> Vec<Effect> {
                 setup,
                 ASK_FIRST_CODE,
             );
-            Ok(Vec::new())
+            Ok(())
         }
         (FactorPurpose::TurnOn(password), Some(setup)) => {
             let request = request::SecondFactor {
@@ -213,11 +206,10 @@ fn submit(state: &mut State, send_password: SendPassword) -> Vec<Effect> {
             remember(state, attempt);
             state.account.factor.setup = setup;
             state.account.factor.has_sent_code = true;
-            Ok(Vec::new())
+            Ok(())
         }
     };
-    sent.unwrap_or_else(|problem| {
+    if let Err(problem) = sent {
         state.flash_error(problem);
-        Vec::new()
-    })
+    }
 }

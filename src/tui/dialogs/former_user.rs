@@ -17,6 +17,7 @@ use chat_protocol::time::days;
 
 use crate::model::event::Effect;
 use crate::model::former_user::{FormerUser, FormerUsers};
+use crate::model::outcome::Outcome;
 use crate::model::room::TuiRoom;
 use crate::model::state::State;
 use crate::model::state::asking::Failure;
@@ -64,13 +65,13 @@ pub fn split_arguments(arguments: &str) -> (&str, bool) {
 /// Remembers the current guest account, so that its direct conversations can move to the next account. Remembers
 /// nothing unless the user is a guest and `is_same_person` is true. Call this before signing in with a code.
 pub fn leave(state: &mut State, is_same_person: bool) {
-    state.former.leaving = None;
-    if let (Some(me), Some(token)) = (&state.me, &state.former.token)
+    state.sign_in.former.leaving = None;
+    if let (Some(me), Some(token)) = (&state.me, &state.sign_in.former.token)
         && !me.member
         && is_same_person
         && let Ok(name) = UserName::parse(&me.name)
     {
-        state.former.leaving = Some(FormerUser {
+        state.sign_in.former.leaving = Some(FormerUser {
             name,
             token: token.clone(),
             left_at: state.now,
@@ -80,7 +81,7 @@ pub fn leave(state: &mut State, is_same_person: bool) {
 
 /// Cancels the pending switch from the guest account to another account, because the node has refused the code.
 pub fn stay(state: &mut State) {
-    state.former.leaving = None;
+    state.sign_in.former.leaving = None;
 }
 
 /// Returns a hint for a guest who is about to use a sign-in code: what happens to the guest's direct conversations.
@@ -100,39 +101,38 @@ pub fn explain(state: &State, ticket: &TicketInfo) -> Option<String> {
 /// Handles a new session. If a guest has just switched accounts with a code, tells the node that both accounts belong
 /// to the same person. Call this before updating `state.me`, because the function compares the new session with the
 /// previous user.
-pub fn session_opened(state: &mut State, session: &Session) -> Vec<Effect> {
+pub fn session_opened(state: &mut State, session: &Session) {
     let is_other = state.me.as_ref().is_some_and(|me| me.uid != session.uid);
-    state.former.token = Some(SessionToken(session.token.clone()));
-    if let Some(guest) = state.former.returning.take() {
+    state.sign_in.former.token = Some(SessionToken(session.token.clone()));
+    if let Some(guest) = state.sign_in.former.returning.take() {
         if !is_other {
             let text =
                 format!("you are not signed in as {guest}: the chat may have forgotten them");
             state.flash_news(text);
-            return Vec::new();
+            return;
         }
-        state.former.saved = None;
-        return vec![Effect::KeepFormerUser(None)];
+        state.sign_in.former.saved = None;
+        state.effects.push(Effect::KeepFormerUser(None));
+        return;
     }
-    let must_repeat = std::mem::take(&mut state.former.must_repeat) && !is_other;
-    if let Some(guest) = state.former.leaving.take().filter(|_| is_other) {
-        state.former.saved = Some(guest.clone());
-        let mut effects = request_conversations(state, &guest);
-        effects.push(Effect::KeepFormerUser(Some(guest)));
-        return effects;
+    let must_repeat = std::mem::take(&mut state.sign_in.former.must_repeat) && !is_other;
+    if let Some(guest) = state.sign_in.former.leaving.take().filter(|_| is_other) {
+        state.sign_in.former.saved = Some(guest.clone());
+        request_conversations(state, &guest);
+        state.effects.push(Effect::KeepFormerUser(Some(guest)));
+        return;
     }
-    match state.former.saved.clone().filter(|_| must_repeat) {
-        Some(guest) => request_conversations(state, &guest),
-        None => Vec::new(),
+    if let Some(guest) = state.sign_in.former.saved.clone().filter(|_| must_repeat) {
+        request_conversations(state, &guest);
     }
 }
 
-fn request_conversations(state: &mut State, guest: &FormerUser) -> Vec<Effect> {
+fn request_conversations(state: &mut State, guest: &FormerUser) {
     let token = guest.token.clone();
-    state
+    let _ = state
         .ask_node(request::FormerUser { token })
         .on_failure(failed)
-        .then(|state, _| accepted(state))
-        .unwrap_or_default()
+        .then(|state, _| accepted(state));
 }
 
 pub(crate) fn failed(state: &mut State, failure: Failure) {
@@ -145,12 +145,12 @@ pub(crate) fn failed(state: &mut State, failure: Failure) {
 /// Handles the loss of the connection while the request to move the guest account's direct conversations is unanswered.
 /// The client repeats the request when it is connected again.
 pub fn connection_lost(state: &mut State) {
-    state.former.must_repeat = true;
+    state.sign_in.former.must_repeat = true;
 }
 
 /// Tells the user that the guest account's direct conversations have moved to the new account.
 pub fn accepted(state: &mut State) {
-    if let (Some(guest), Some(me)) = (&state.former.saved, &state.me) {
+    if let (Some(guest), Some(me)) = (&state.sign_in.former.saved, &state.me) {
         let guest = &guest.name;
         let me = &me.name;
         let text =
@@ -161,7 +161,7 @@ pub fn accepted(state: &mut State) {
 
 /// Tells the user that the node has refused to move the direct conversations that the user had as a guest.
 pub fn refused(state: &mut State, error: &ErrorFrame) {
-    if let (Some(guest), Some(me)) = (&state.former.saved, &state.me) {
+    if let (Some(guest), Some(me)) = (&state.sign_in.former.saved, &state.me) {
         // The refusal is news only to somebody who has conversations to lose.
         let text = if state.rooms.iter().any(TuiRoom::is_direct) {
             format!(
@@ -179,13 +179,13 @@ pub fn refused(state: &mut State, error: &ErrorFrame) {
 ///
 /// # Errors
 /// If the user has not left a guest account in the last 30 days, or if there is no connection.
-pub fn sign_in_again(state: &mut State) -> Result<Vec<Effect>, String> {
+pub fn sign_in_again(state: &mut State) -> Outcome {
     state.check_online()?;
-    let guest = state.former.saved.clone();
+    let guest = state.sign_in.former.saved.clone();
     let guest = guest.filter(|guest| guest.left_at.is_within_last(KEPT_FOR, state.now));
     let FormerUser { name, token, .. } =
         guest.ok_or("you have not used another guest name here in the last 30 days")?;
-    state.former.returning = Some(name.clone());
+    state.sign_in.former.returning = Some(name.clone());
     state.tell_client([Command::SignInAgain { name, token }]);
-    Ok(Vec::new())
+    Ok(())
 }

@@ -5,7 +5,6 @@ use chat_protocol::Uid;
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
 use crossterm::event::{KeyCode, KeyModifiers};
 
-use crate::model::event::Effect;
 use crate::model::panel::{Panel, PanelInput};
 use crate::model::state::State;
 
@@ -15,16 +14,15 @@ pub(crate) fn ask(state: &mut State, key: KeyFingerprint, uid: Uid) {
 
 /// Only `y` agrees. Enter does nothing,
 /// because the user has just pressed it behind the password.
-pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
+pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) {
     let (PanelInput::Key(key), Some(Panel::KeyQuestion(_, uid))) = (input, &state.panel) else {
-        return Vec::new();
+        return;
     };
     let is_plain = key.modifiers.difference(KeyModifiers::SHIFT).is_empty();
     match key.code {
         KeyCode::Char('y' | 'Y') if is_plain => state.ssh.key_accepted_by = Some(uid.clone()),
         KeyCode::Char(_) if is_plain => state.show_flash("the key is not remembered"),
-        _ => return Vec::new(),
+        _ => return,
     }
     state.panel = None;
-    Vec::new()
 }

@@ -8,7 +8,6 @@ use ratatui::layout::Position;
 use crate::files::{opening, reading};
 use crate::input::keys::{Action, ListAction, MessageAction};
 use crate::layout;
-use crate::model::event::Effect;
 use crate::model::message_list::{ListKind, MessageList};
 use crate::model::outcome::Outcome;
 use crate::model::panel::{Panel, PanelInput};
@@ -71,7 +70,7 @@ fn open(state: &mut State, kind: ListKind) -> Outcome {
     };
     list.list.set_items(copy.unwrap_or_default());
     state.panel = Some(Panel::Messages(Box::new(list)));
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Returns the list as the offline copy has it.
@@ -149,7 +148,7 @@ fn request(state: &mut State, kind: ListKind, before: Option<Ts>) -> Outcome {
         ListKind::Pins(room) => load(state, page, request::Pins { room, before }, |_, answer| {
             answer.messages
         }),
-        ListKind::Lost => Ok(Vec::new()),
+        ListKind::Lost => Ok(()),
     }
 }
 
@@ -238,11 +237,11 @@ pub fn message_changed(state: &mut State, update: &MessageUpdate) {
     move_by(state, 0);
 }
 
-pub fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
-    let page = isize::try_from(layout::visible_results(state.size)).unwrap_or(1);
+pub fn handle(state: &mut State, input: PanelInput<'_>) {
+    let page = isize::try_from(layout::visible_results(state.window.size)).unwrap_or(1);
     match input {
         PanelInput::Key(key) => match (state.keys.choice(key), state.keys.message_action(key)) {
-            (Some(ListAction::Take), _) => return accept(state),
+            (Some(ListAction::Take), _) => accept(state),
             (Some(ListAction::Up), _) | (_, Some(Action::Message(MessageAction::Up))) => {
                 move_by(state, -1)
             }
@@ -252,37 +251,32 @@ pub fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
             (Some(ListAction::PageUp), _) => move_by(state, -page),
             (Some(ListAction::PageDown), _) => move_by(state, page),
             (_, Some(Action::Bare)) => show_text(state),
-            (_, Some(Action::Pin)) => {
-                return ask_to_remove(state, Removal::Pin);
-            }
-            (_, Some(Action::SaveForLater)) => {
-                return ask_to_remove(state, Removal::Saved);
-            }
+            (_, Some(Action::Pin)) => ask_to_remove(state, Removal::Pin),
+            (_, Some(Action::SaveForLater)) => ask_to_remove(state, Removal::Saved),
             (_, Some(Action::Save)) => {
                 let outcome = reading::save(state);
-                return state.flash_if_failed(outcome);
+                state.flash_if_failed(outcome);
             }
             (_, Some(Action::View)) => {
                 let outcome = opening::view(state);
-                return state.flash_if_failed(outcome);
+                state.flash_if_failed(outcome);
             }
             (_, Some(Action::Open)) => {
                 let outcome = opening::open_chosen(state);
-                return state.flash_if_failed(outcome);
+                state.flash_if_failed(outcome);
             }
             (_, Some(Action::Mentions | Action::Pins)) => state.panel = None,
             _ => {}
         },
         PanelInput::Wheel(by) => move_by(state, by),
-        PanelInput::Click(at) => return click(state, at),
+        PanelInput::Click(at) => click(state, at),
         PanelInput::Paste(_) => {}
     }
-    Vec::new()
 }
 
 /// Moves the selection, and requests older messages before the user reaches the end of the list.
 fn move_by(state: &mut State, by: isize) {
-    let in_sight = layout::visible_results(state.size);
+    let in_sight = layout::visible_results(state.window.size);
     let Some(list) = shown(state) else { return };
     list.list.move_by(by, in_sight);
     let is_near_end = list.list.at + in_sight >= list.list.found.len();
@@ -296,8 +290,8 @@ fn move_by(state: &mut State, by: isize) {
     }
 }
 
-fn click(state: &mut State, at: Position) -> Vec<Effect> {
-    let parts = layout::search(state.size);
+fn click(state: &mut State, at: Position) {
+    let parts = layout::search(state.window.size);
     state.panel.take_if(|_| !parts.frame.contains(at));
     if let Some(Panel::Messages(list)) = &state.panel
         && parts.list.contains(at)
@@ -307,9 +301,8 @@ fn click(state: &mut State, at: Position) -> Vec<Effect> {
         && let Some(list) = shown(state)
     {
         list.list.at = entry;
-        return accept(state);
+        accept(state);
     }
-    Vec::new()
 }
 
 fn show_text(state: &mut State) {
@@ -318,7 +311,7 @@ fn show_text(state: &mut State) {
     }
 }
 
-fn accept(state: &mut State) -> Vec<Effect> {
+fn accept(state: &mut State) {
     if let Some(Panel::Messages(list)) = &state.panel
         && let Some(pin) = list.list.chosen()
         && let Some((_, root)) = state.copied_thread(list, pin)
@@ -327,21 +320,22 @@ fn accept(state: &mut State) -> Vec<Effect> {
         let position = position_at(&position_of(pin), 0);
         state.panel = None;
         let outcome = pane::open_at(state, root, position);
-        return state.flash_if_failed(outcome);
+        state.flash_if_failed(outcome);
+        return;
     }
     // The copy lacks the messages around an old one.
     if shown(state).is_some_and(|list| list.is_copy) {
         show_text(state);
-        return Vec::new();
+        return;
     }
     let Some(message) = shown(state).and_then(|list| list.list.chosen().cloned()) else {
-        return Vec::new();
+        return;
     };
     state.panel = None;
-    links::go_to(state, &message.room, &message.id)
+    links::go_to(state, &message.room, &message.id);
 }
 
-fn ask_to_remove(state: &mut State, removal: Removal) -> Vec<Effect> {
+fn ask_to_remove(state: &mut State, removal: Removal) {
     let list = shown(state).filter(|list| {
         matches!(
             (&list.kind, removal),
@@ -349,10 +343,10 @@ fn ask_to_remove(state: &mut State, removal: Removal) -> Vec<Effect> {
         )
     });
     let Some(id) = list.and_then(|list| Some(list.list.chosen()?.id.clone())) else {
-        return Vec::new();
+        return;
     };
     let outcome = state.ask_to_remove(removal, id);
-    state.flash_if_failed(outcome)
+    state.flash_if_failed(outcome);
 }
 
 /// Unsaves a message, and takes it off the open list.

@@ -29,7 +29,7 @@ pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame)
     let suggested = error.suggestion.as_deref().map(UserName::parse);
     let free = suggested.and_then(Result::ok);
     if error.code == ErrorCode::BadToken {
-        state.ticket = None;
+        state.sign_in.ticket = None;
     }
     if factor_prompt::ask_after_refusal(state, &error.message) {
         return true;
@@ -40,7 +40,7 @@ pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame)
         Some(FactorPurpose::SignIn(command)) if matches!(*command, Command::SignIn { .. }) => true,
         _ => error.member,
     };
-    let ticket = state.ticket.clone().filter(|_| !signs_in);
+    let ticket = state.sign_in.ticket.clone().filter(|_| !signs_in);
     let purpose = match (&ticket, error.code) {
         (Some(ticket), ErrorCode::BadPassword) => PasswordPurpose::Ticket {
             ticket: ticket.clone(),
@@ -56,7 +56,7 @@ pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame)
         },
         _ => return false,
     };
-    if !state.is_secure {
+    if !state.connection.is_secure {
         let free = match &purpose {
             PasswordPurpose::SignIn { free, .. } => free.clone(),
             _ => name.clone(),
@@ -96,13 +96,13 @@ pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame)
 
 /// Asks for the password of this account. Whatever the answer, the present user keeps their name.
 pub(crate) fn ask_to_sign_in(state: &mut State, name: UserName) -> Result<(), String> {
-    if !state.is_secure {
+    if !state.connection.is_secure {
         return Err(
             "others could read a password on the way to this node; sign in with a code: /code CODE; in a VPN, set CHAT_ENCRYPTED_NETWORK"
                 .to_owned(),
         );
     }
-    state.ticket = None;
+    state.sign_in.ticket = None;
     let why = format!("The password of {name}. A code works too: /code CODE");
     let free = name.clone();
     state.overlay = Overlay::Password(PasswordPrompt::new(
@@ -124,7 +124,7 @@ pub(crate) fn use_owner_code(state: &mut State, code: TicketCode) -> Outcome {
             "Choose a password to become the owner. It has {PASSWORD_CHARS_MIN} characters at least; Tab shows them."
         );
     }
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Handles `/signout all`: ends everything but this device, after a new password if the member has one.
@@ -178,37 +178,33 @@ pub fn typed_code(line: &str) -> Option<&str> {
 
 /// Signs in with this code. With a code from another device, the user signs in as the user of that device. An
 /// invitation code creates a new user called `name`.
-pub fn use_code(state: &mut State, code: &str, name: UserName) -> Vec<Effect> {
+pub fn use_code(state: &mut State, code: &str, name: UserName) {
     match TicketCode::parse(code) {
         Ok(ticket) => {
             state.overlay = Overlay::None;
-            state.ticket = Some(ticket.clone());
+            state.sign_in.ticket = Some(ticket.clone());
             state.tell_client([Command::UseTicket {
                 ticket,
                 name,
                 password: None,
             }]);
-            Vec::new()
         }
-        Err(refusal) => {
-            match &mut state.overlay {
-                Overlay::Password(prompt) => prompt.why = refusal.message,
-                Overlay::Name { why, .. } => *why = refusal.message,
-                _ => {}
-            }
-            Vec::new()
-        }
+        Err(refusal) => match &mut state.overlay {
+            Overlay::Password(prompt) => prompt.why = refusal.message,
+            Overlay::Name { why, .. } => *why = refusal.message,
+            _ => {}
+        },
     }
 }
 
 /// Uses a one-time code that was passed to the program at startup. If this device is already signed in, the user must
 /// confirm first, as with `/code CODE`.
-pub fn use_code_at_start(state: &mut State, ticket: TicketCode, name: UserName) -> Vec<Effect> {
-    if state.is_new_device {
-        return use_code(state, ticket.as_str(), name);
+pub fn use_code_at_start(state: &mut State, ticket: TicketCode, name: UserName) {
+    if state.sign_in.is_new_device {
+        use_code(state, ticket.as_str(), name);
+        return;
     }
-    state.code_at_start = Some(ticket);
-    Vec::new()
+    state.sign_in.code_at_start = Some(ticket);
 }
 
 /// Asks the user for a new password. A user who already has a password must type the current one first.
@@ -219,7 +215,7 @@ pub fn ask_for_new(state: &mut State) -> Result<(), String> {
     state.account.is_securing_account = false;
     state.account.owner_code = None;
     state.check_online()?;
-    if !state.is_secure {
+    if !state.connection.is_secure {
         return Err(NOT_SECURE.to_owned());
     }
     let is_member = state.me.as_ref().is_some_and(|me| me.member);
@@ -242,26 +238,21 @@ pub fn ask_for_new(state: &mut State) -> Result<(), String> {
 
 /// Handles a key in the prompt. `is_taken` is true for a key that is bound to `ListAction::Take`, such as Enter; that
 /// key submits the password.
-pub fn press(
-    state: &mut State,
-    action: Option<Action>,
-    typed: Option<char>,
-    is_taken: bool,
-) -> Vec<Effect> {
+pub fn press(state: &mut State, action: Option<Action>, typed: Option<char>, is_taken: bool) {
     let Overlay::Password(prompt) = &mut state.overlay else {
-        return Vec::new();
+        return;
     };
     match (action, typed) {
         _ if !prompt.is_ready && (is_taken || action == Some(Action::Send)) => {
             prompt.is_ready = true;
         }
         (None, Some(_)) if !prompt.is_ready => {}
-        (Some(Action::Send), _) => return submit(state),
-        _ if is_taken => return submit(state),
-        (Some(Action::Cancel), _) => return cancel(state),
-        (Some(Action::Interrupt), _) if prompt.typed.is_empty() => return cancel(state),
+        (Some(Action::Send), _) => submit(state),
+        _ if is_taken => submit(state),
+        (Some(Action::Cancel), _) => cancel(state),
+        (Some(Action::Interrupt), _) if prompt.typed.is_empty() => cancel(state),
         (Some(Action::Interrupt), _) => prompt.clear(),
-        (Some(Action::Quit), _) => return vec![Effect::Quit],
+        (Some(Action::Quit), _) => state.effects.push(Effect::Quit),
         (Some(Action::Complete), _) => prompt.is_readable = !prompt.is_readable,
         (Some(Action::Edit(TextEdit::Backspace)), _) => prompt.backspace(),
         (Some(Action::Edit(TextEdit::DeleteWordBack | TextEdit::KillToStart)), _) => prompt.clear(),
@@ -269,11 +260,10 @@ pub fn press(
         (None, Some(c)) => prompt.insert(c.encode_utf8(&mut [0; 4])),
         (None, None) => {}
     }
-    Vec::new()
 }
 
 /// Closes the prompt. If the user cancels a sign-in and has no other session to return to, opens the name prompt.
-fn cancel(state: &mut State) -> Vec<Effect> {
+fn cancel(state: &mut State) {
     let overlay = std::mem::take(&mut state.overlay);
     if let Overlay::Password(prompt) = overlay
         && let PasswordPurpose::SignIn { name, .. } | PasswordPurpose::Ticket { name, .. } =
@@ -281,13 +271,13 @@ fn cancel(state: &mut State) -> Vec<Effect> {
     {
         // Somebody who has been signed in can go back to that user, and gives up the code.
         if state.me.is_some() {
-            state.ticket = None;
+            state.sign_in.ticket = None;
         }
         let present = state.me.as_ref().map(|me| UserName::parse(&me.name));
         let present = present.and_then(Result::ok);
         let present = present.filter(|present| present != name);
         if present.is_some() && state.is_online() {
-            return Vec::new();
+            return;
         }
         let name = match &prompt.purpose {
             _ if let Some(present) = &present => present,
@@ -297,41 +287,41 @@ fn cancel(state: &mut State) -> Vec<Effect> {
         let why = "Another name, or a code: /code CODE";
         state.ask_name(name.as_str(), why);
     }
-    Vec::new()
 }
 
-fn submit(state: &mut State) -> Vec<Effect> {
+fn submit(state: &mut State) {
     let Overlay::Password(prompt) = &mut state.overlay else {
-        return Vec::new();
+        return;
     };
     if prompt.typed.is_empty() {
         if prompt.purpose == PasswordPurpose::Current {
             let why = "The new password. Your other devices stay signed in.";
             *prompt = PasswordPrompt::new(PasswordPurpose::New { old: None }, why);
         }
-        return Vec::new();
+        return;
     }
     let typed = std::mem::take(&mut prompt.typed);
     if let (Some(code), PasswordPurpose::SignIn { name, .. }) =
         (typed_code(&typed), &prompt.purpose)
     {
         let name = name.clone();
-        return use_code(state, code, name);
+        use_code(state, code, name);
+        return;
     }
     let password = match Password::parse(&typed) {
         Ok(password) => password,
         Err(refusal) => {
             prompt.why = refusal.message;
-            return Vec::new();
+            return;
         }
     };
     if !is_confirmed(prompt, &password) {
-        return Vec::new();
+        return;
     }
     match &prompt.purpose {
         PasswordPurpose::SignIn { name, .. } => {
             let name = name.clone();
-            sign_in(state, Command::SignIn { name, password })
+            sign_in(state, Command::SignIn { name, password });
         }
         PasswordPurpose::Ticket { ticket, name } => {
             let ticket = ticket.clone();
@@ -344,22 +334,20 @@ fn submit(state: &mut State) -> Vec<Effect> {
                     name,
                     password,
                 },
-            )
+            );
         }
         PasswordPurpose::Current => {
             let old = Some(password);
             let why = "The new password. It signs out your other devices, removes your notification devices, and revokes your invitations.";
             *prompt = PasswordPrompt::new(PasswordPurpose::New { old }, why);
-            Vec::new()
         }
         PasswordPurpose::New { old } => {
             let new = password;
             let old = old.clone();
             state.overlay = Overlay::None;
-            state.chosen_password = Some(new.clone());
+            state.sign_in.chosen_password = Some(new.clone());
             factor_prompt::remember(state, FactorPurpose::LostPassword(new.clone()));
             send_new(state, new, old);
-            Vec::new()
         }
     }
 }
@@ -399,11 +387,10 @@ fn is_confirmed(prompt: &mut PasswordPrompt, password: &Password) -> bool {
     false
 }
 
-fn sign_in(state: &mut State, command: Command) -> Vec<Effect> {
+fn sign_in(state: &mut State, command: Command) {
     state.overlay = Overlay::None;
     factor_prompt::remember(state, FactorPurpose::SignIn(Box::new(command.clone())));
     state.tell_client([command]);
-    Vec::new()
 }
 
 /// Handles the node's confirmation that it has stored the new password.

@@ -6,7 +6,6 @@ use ratatui::layout::{Position, Rect};
 
 use crate::input::keys::{Action, typed};
 use crate::layout::{PickerParts, reaction_picker};
-use crate::model::event::Effect;
 use crate::model::picker::{Picker, PickerAction};
 use crate::model::reaction_picker::{ReactionOption, ReactionPicker};
 use crate::model::selection::MessageTarget;
@@ -27,10 +26,10 @@ pub fn open(state: &mut State, id: MessageId) {
     state.overlay = Overlay::Reactions(over);
 }
 
-pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
+pub fn press(state: &mut State, key: &KeyEvent) {
     let in_sight = visible_entries(state);
     let Overlay::Reactions(over) = &mut state.overlay else {
-        return Vec::new();
+        return;
     };
     let number = typed(key).and_then(|c| over.numbered(c));
     let pressed = match (state.keys.action(key), number) {
@@ -41,39 +40,38 @@ pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
         }
         _ => over.list.press(&state.keys, key, in_sight),
     };
-    perform(state, pressed)
+    perform(state, pressed);
 }
 
-pub fn paste(state: &mut State, text: &str) -> Vec<Effect> {
+pub fn paste(state: &mut State, text: &str) {
     let Overlay::Reactions(over) = &mut state.overlay else {
-        return Vec::new();
+        return;
     };
     let pressed = over.list.insert(text);
-    perform(state, pressed)
+    perform(state, pressed);
 }
 
-pub fn click(state: &mut State, at: Position) -> Vec<Effect> {
+pub fn click(state: &mut State, at: Position) {
     let parts = parts(state);
     let Overlay::Reactions(over) = &mut state.overlay else {
-        return Vec::new();
+        return;
     };
     let pressed = over.list.click(at, &parts, 1);
-    perform(state, pressed)
+    perform(state, pressed);
 }
 
-fn perform(state: &mut State, pressed: PickerAction) -> Vec<Effect> {
+fn perform(state: &mut State, pressed: PickerAction) {
     match pressed {
-        PickerAction::Accept => return accept(state),
+        PickerAction::Accept => accept(state),
         PickerAction::Close => state.overlay = Overlay::None,
         PickerAction::Move(by) => go(state, by),
         PickerAction::Typed => {
             find(state);
-            return accept_typed_name(state);
+            accept_typed_name(state);
         }
-        PickerAction::Program(effect) => return vec![effect],
+        PickerAction::Program(effect) => state.effects.push(effect),
         PickerAction::Nothing => {}
     }
-    Vec::new()
 }
 
 /// Moves the selection in the list by this many entries; negative is up.
@@ -173,39 +171,32 @@ fn find(state: &mut State) {
 }
 
 /// Accepts an emoji as soon as the user has typed its name between two colons.
-fn accept_typed_name(state: &mut State) -> Vec<Effect> {
+fn accept_typed_name(state: &mut State) {
     let Overlay::Reactions(over) = &mut state.overlay else {
-        return Vec::new();
+        return;
     };
     let typed = over.list.input.text();
     let name = typed
         .strip_prefix(':')
         .and_then(|typed| typed.strip_suffix(':'));
     let Some(emoji) = name.and_then(emoji::by_name) else {
-        return Vec::new();
+        return;
     };
-    match over
-        .list
-        .found
-        .iter()
-        .position(|offer| offer.emoji == emoji)
-    {
-        Some(at) => {
-            over.list.at = at;
-            accept(state)
-        }
-        None => Vec::new(),
+    let mut offers = over.list.found.iter();
+    if let Some(at) = offers.position(|offer| offer.emoji == emoji) {
+        over.list.at = at;
+        accept(state);
     }
 }
 
 /// Reacts with the selected emoji, or removes the user's reaction if there is one already. Then returns to the
 /// composer.
-fn accept(state: &mut State) -> Vec<Effect> {
+fn accept(state: &mut State) {
     let Overlay::Reactions(over) = &state.overlay else {
-        return Vec::new();
+        return;
     };
     let Some(offer) = over.list.chosen() else {
-        return Vec::new();
+        return;
     };
     let id = over.id.clone();
     let emoji = offer.emoji.clone();
@@ -213,5 +204,5 @@ fn accept(state: &mut State) -> Vec<Effect> {
     // React first, because ending the selection may unload this message from the timeline.
     let done = sending::react(state, id, emoji);
     selection::leave(state);
-    state.flash_if_failed(done)
+    state.flash_if_failed(done);
 }

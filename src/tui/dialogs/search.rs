@@ -11,7 +11,6 @@ use ratatui::layout::Position;
 
 use crate::input::keys::Action;
 use crate::layout;
-use crate::model::event::Effect;
 use crate::model::picker::PickerAction;
 use crate::model::search::Phase;
 use crate::model::state::asking::Failure;
@@ -40,7 +39,7 @@ pub fn open(state: &mut State, words: &str) {
     start_search(state);
 }
 
-pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
+pub fn press(state: &mut State, key: &KeyEvent) {
     let in_sight = visible_search_results(state);
     let list = &mut state.search.list;
     let pressed = match state.keys.action(key) {
@@ -51,27 +50,26 @@ pub fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
         }
         _ => list.press(&state.keys, key, in_sight),
     };
-    perform(state, pressed)
+    perform(state, pressed);
 }
 
-pub fn click(state: &mut State, at: Position) -> Vec<Effect> {
+pub fn click(state: &mut State, at: Position) {
     let parts = search_layout(state).1;
-    let rows = layout::result_rows(state.size);
+    let rows = layout::result_rows(state.window.size);
     match state.search.list.click(at, &parts, rows) {
         PickerAction::Accept => open_selected(state),
         pressed => perform(state, pressed),
     }
 }
 
-fn perform(state: &mut State, pressed: PickerAction) -> Vec<Effect> {
+fn perform(state: &mut State, pressed: PickerAction) {
     match pressed {
-        PickerAction::Accept => return accept(state),
+        PickerAction::Accept => accept(state),
         PickerAction::Close => state.overlay = Overlay::None,
         PickerAction::Move(by) => go(state, by),
-        PickerAction::Program(effect) => return vec![effect],
+        PickerAction::Program(effect) => state.effects.push(effect),
         PickerAction::Typed | PickerAction::Nothing => {}
     }
-    Vec::new()
 }
 
 /// Moves the selection, and requests older results before the user reaches the end of the list.
@@ -93,32 +91,31 @@ pub fn go(state: &mut State, by: isize) {
 
 /// Searches for the typed words. If the list already has the results for these words, opens the selected result
 /// instead.
-fn accept(state: &mut State) -> Vec<Effect> {
+fn accept(state: &mut State) {
     let search = &state.search;
     let typed = search.list.input.text();
     let is_new = typed.trim() != search.query;
     if !is_new && search.phase == Phase::Asked && search.list.found.is_empty() {
         // The response to this search has not arrived yet, so do not search again.
-        return Vec::new();
+        return;
     }
     if is_new || search.list.found.is_empty() {
         start_search(state);
-        return Vec::new();
+        return;
     }
-    open_selected(state)
+    open_selected(state);
 }
 
-fn open_selected(state: &mut State) -> Vec<Effect> {
+fn open_selected(state: &mut State) {
     let Some(message) = state.search.list.chosen() else {
-        return Vec::new();
+        return;
     };
     let room = message.room.clone();
     let id = message.id.clone();
     state.monitor.open = false;
     // The search closes after the jump, so that going back returns to its results.
-    let effects = links::go_to(state, &room, &id);
+    links::go_to(state, &room, &id);
     state.overlay = Overlay::None;
-    effects
 }
 
 fn start_search(state: &mut State) {

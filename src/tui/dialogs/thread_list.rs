@@ -5,7 +5,6 @@ use chat_protocol::{Ts, request};
 
 use crate::input::keys::{Action, ListAction, MessageAction};
 use crate::layout;
-use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::panel::{Panel, PanelInput, ThreadList};
 use crate::model::picker::PickerAction;
@@ -23,7 +22,7 @@ pub fn open(state: &mut State) -> Outcome {
         .list
         .set_items(state.attention.unread_threads.clone());
     state.panel = Some(Panel::Threads(Box::new(threads)));
-    Ok(Vec::new())
+    Ok(())
 }
 
 fn request(state: &mut State, before: Option<Ts>) -> Outcome {
@@ -124,11 +123,11 @@ fn failed(state: &mut State, before: Option<Ts>, why: String) {
     }
 }
 
-pub fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
-    let page = isize::try_from(layout::visible_results(state.size)).unwrap_or(1);
+pub fn handle(state: &mut State, input: PanelInput<'_>) {
+    let page = isize::try_from(layout::visible_results(state.window.size)).unwrap_or(1);
     match input {
         PanelInput::Key(key) => match (state.keys.choice(key), state.keys.message_action(key)) {
-            (Some(ListAction::Take), _) => return accept(state),
+            (Some(ListAction::Take), _) => accept(state),
             (Some(ListAction::Up), _) | (_, Some(Action::Message(MessageAction::Up))) => {
                 move_by(state, -1)
             }
@@ -140,7 +139,7 @@ pub fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
             (_, Some(Action::Follow)) => {
                 if let Some(thread) = chosen(state) {
                     let outcome = following::follow_or_ask(state, thread);
-                    return state.flash_if_failed(outcome);
+                    state.flash_if_failed(outcome);
                 }
             }
             (_, Some(Action::Threads)) => state.panel = None,
@@ -148,17 +147,16 @@ pub fn handle(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
         },
         PanelInput::Wheel(by) => move_by(state, by),
         PanelInput::Click(at) => {
-            let parts = layout::search(state.size);
-            let rows = layout::result_rows(state.size);
+            let parts = layout::search(state.window.size);
+            let rows = layout::result_rows(state.window.size);
             match shown(state).map(|threads| threads.list.click(at, &parts, rows)) {
-                Some(PickerAction::Accept) => return accept(state),
+                Some(PickerAction::Accept) => accept(state),
                 Some(PickerAction::Close) => state.panel = None,
                 _ => {}
             }
         }
         PanelInput::Paste(_) => {}
     }
-    Vec::new()
 }
 
 fn chosen(state: &mut State) -> Option<ThreadState> {
@@ -167,7 +165,7 @@ fn chosen(state: &mut State) -> Option<ThreadState> {
 
 /// Moves the selection, and requests older threads before the user reaches the end of the list.
 fn move_by(state: &mut State, by: isize) {
-    let in_sight = layout::visible_results(state.size);
+    let in_sight = layout::visible_results(state.window.size);
     let Some(threads) = shown(state) else { return };
     threads.list.move_by(by, in_sight);
     let is_near_end = threads.list.at + in_sight >= threads.list.found.len();
@@ -181,11 +179,11 @@ fn move_by(state: &mut State, by: isize) {
 }
 
 /// Opens the chosen thread in place of its room, whose other messages stay unread.
-fn accept(state: &mut State) -> Vec<Effect> {
+fn accept(state: &mut State) {
     let Some(thread) = chosen(state) else {
-        return Vec::new();
+        return;
     };
     state.panel = None;
     state.monitor.open = false;
-    pane::open_in(state, &thread.room, thread.id)
+    pane::open_in(state, &thread.room, thread.id);
 }

@@ -6,7 +6,6 @@ use chat_protocol::{MessageId, Nonce};
 
 use crate::input::composer::{self, Purpose};
 use crate::input::keys::Action;
-use crate::model::event::Effect;
 use crate::model::files::uploads::{Attachment, MessageFiles, Upload};
 use crate::model::files::{FileJob, Pasted, Source, Trigger};
 use crate::model::outcome::Outcome;
@@ -122,7 +121,7 @@ fn open(state: &mut State, source: Source, trigger: Trigger) -> Outcome {
         ));
     }
     state.files.jobs.push_back(FileJob::Open(source, trigger));
-    Ok(Vec::new())
+    Ok(())
 }
 
 fn can_offer(state: &State) -> bool {
@@ -147,7 +146,7 @@ pub(crate) fn opened(state: &mut State, trigger: Trigger, files: Result<Vec<Atta
                 && state.composer().is_empty()
             {
                 state.composer_mut().insert(&line);
-                state.refused = Some(line);
+                state.input.refused_line = Some(line);
             }
             return state.flash_error(why);
         }
@@ -165,7 +164,7 @@ pub(crate) fn opened(state: &mut State, trigger: Trigger, files: Result<Vec<Atta
 pub(crate) fn add(state: &mut State, files: Vec<Attachment>) {
     if let (None, Some(place)) = (state.attached(), state.composer_place()) {
         state.files.unsent.push(MessageFiles {
-            nonce: state.nonces.next(state.now),
+            nonce: state.outbox.nonces.next(state.now),
             place,
             files: Vec::new(),
             words: None,
@@ -220,7 +219,7 @@ pub(super) fn describe_failure(state: &State, name: &str, why: &str) -> String {
 }
 
 /// Lets the composer's failed uploads begin again. Without any, sends the room's failed messages again.
-pub(crate) fn resend(state: &mut State) -> Vec<Effect> {
+pub(crate) fn resend(state: &mut State) {
     let files = state.attached_mut().into_iter();
     let files = files.flat_map(|message| &mut message.files);
     let mut has_failed = false;
@@ -228,10 +227,8 @@ pub(crate) fn resend(state: &mut State) -> Vec<Effect> {
         file.upload = Upload::Idle;
         has_failed = true;
     }
-    if has_failed {
-        Vec::new()
-    } else {
-        outbox::resend(state, |_| true)
+    if !has_failed {
+        outbox::resend(state, |_| true);
     }
 }
 
@@ -256,14 +253,14 @@ pub(crate) fn detach(state: &mut State) -> Outcome {
         Some(name) => state.show_flash(format!("{name} is removed")),
         None => return cancel_transfer(state),
     }
-    Ok(Vec::new())
+    Ok(())
 }
 
 fn cancel_transfer(state: &mut State) -> Outcome {
     if let Some((_, link)) = state.files.saving.pop_front() {
         state.files.saving.clear();
         state.show_flash(format!("{} is not saved", link.name));
-        return Ok(Vec::new());
+        return Ok(());
     }
     let room = state.room().map_or("", |room| &room.name);
     let uploading = unsent::messages_in(state, room).rfind(|own| {
@@ -271,7 +268,8 @@ fn cancel_transfer(state: &mut State) -> Outcome {
         own.failed.is_none() && files.is_some_and(|files| !files.is_sent)
     });
     let nonce = uploading.ok_or("no file is attached here")?.nonce.clone();
-    Ok(outbox::fail(state, &nonce, "cancelled".to_owned()))
+    outbox::fail(state, &nonce, "cancelled".to_owned());
+    Ok(())
 }
 
 /// Moves the files of a failed message back into the composer. Returns the message's text without them.

@@ -11,7 +11,6 @@ use crossterm::event::KeyCode;
 use super::reading;
 use crate::input::keys::{Action, MessageAction};
 use crate::layout;
-use crate::model::event::Effect;
 use crate::model::files::text_view::{READ_BYTES_MAX, TextView};
 use crate::model::files::{FileJob, Launch, TransferId};
 use crate::model::offline_copy::files::NOT_COPIED;
@@ -59,7 +58,7 @@ pub(crate) fn list_room(state: &mut State) -> Outcome {
         .room()
         .ok_or("no room is open: /join ROOM opens one")?;
     let messages = room.timeline.messages_newest_first();
-    let messages = messages.filter(|message| !state.ignored.contains(&message.from));
+    let messages = messages.filter(|message| !state.filters.ignored.contains(&message.from));
     let mut seen = HashSet::new();
     let all = messages
         .flat_map(openables)
@@ -78,7 +77,7 @@ fn list(state: &mut State, all: Vec<Openable>) -> Outcome {
     links.list.set_items(all.clone());
     links.all = all;
     state.panel = Some(Panel::Links(links));
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Shows the files of the chosen message in the client: its images, or else its text.
@@ -115,7 +114,7 @@ fn open(state: &mut State, what: Openable) -> Outcome {
         .panel
         .take_if(|panel| matches!(panel, Panel::Links(_)));
     selection::leave(state);
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Reports what the desktop has done. An address that it has not taken is shown for the user's own terminal.
@@ -152,7 +151,7 @@ pub(crate) fn show_bare(state: &mut State) -> Outcome {
         title,
         &text.ok_or("this message has no text any more")?,
     );
-    Ok(Vec::new())
+    Ok(())
 }
 
 pub(crate) fn show_text(state: &mut State, title: String, text: &str) {
@@ -190,7 +189,7 @@ fn read(state: &mut State, link: FileLink) -> Outcome {
         .files
         .jobs
         .extend(state.files.reading.map(|id| FileJob::Read(id, link)));
-    Ok(Vec::new())
+    Ok(())
 }
 
 pub(crate) fn text_arrived(state: &mut State, id: TransferId, result: Result<String, String>) {
@@ -220,12 +219,12 @@ pub(crate) fn follow_up(state: &mut State) {
     let opening = &mut state.files.opening;
     opening.retain(|key| saving.iter().any(|(_, link)| link.key == *key));
     match &mut state.panel {
-        Some(Panel::Text(view, _)) => view.fit(state.size.0),
+        Some(Panel::Text(view, _)) => view.fit(state.window.size.0),
         Some(_) | None => state.files.reading = None,
     }
 }
 
-pub(crate) fn handle_in_text(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
+pub(crate) fn handle_in_text(state: &mut State, input: PanelInput<'_>) {
     let height = text_view_rows(state);
     let page = isize::try_from(height.saturating_sub(1).max(1)).unwrap_or(1);
     let by = match input {
@@ -243,7 +242,8 @@ pub(crate) fn handle_in_text(state: &mut State, input: PanelInput<'_>) -> Vec<Ef
             }
             Some(Action::Save) => {
                 let outcome = reading::save(state);
-                return state.flash_if_failed(outcome);
+                state.flash_if_failed(outcome);
+                return;
             }
             Some(_) | None => 0,
         },
@@ -253,29 +253,29 @@ pub(crate) fn handle_in_text(state: &mut State, input: PanelInput<'_>) -> Vec<Ef
     if let Some(Panel::Text(view, _)) = &mut state.panel {
         view.scroll(by, height);
     }
-    Vec::new()
 }
 
-pub(crate) fn handle_in_list(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
+pub(crate) fn handle_in_list(state: &mut State, input: PanelInput<'_>) {
     let Some(Panel::Links(links)) = &mut state.panel else {
-        return Vec::new();
+        return;
     };
-    let parts = layout::switcher(state.size);
+    let parts = layout::switcher(state.window.size);
     let in_sight = usize::from(parts.list.height);
     let action = match input {
         PanelInput::Key(key) if state.keys.action(key) == Some(Action::Complete) => {
             let outcome = match links.list.chosen().cloned() {
                 Some(Openable::Address(address)) => {
                     show_text(state, address.parts().1.to_owned(), address.as_str());
-                    Ok(Vec::new())
+                    Ok(())
                 }
                 Some(Openable::File(link)) if is_image(&link) => {
                     reading::view_images(state, vec![link])
                 }
                 Some(Openable::File(link)) => read(state, link),
-                None => Ok(Vec::new()),
+                None => Ok(()),
             };
-            return state.flash_if_failed(outcome);
+            state.flash_if_failed(outcome);
+            return;
         }
         PanelInput::Key(key) => links.list.press(&state.keys, key, in_sight),
         PanelInput::Paste(text) => links.list.insert(text),
@@ -285,16 +285,15 @@ pub(crate) fn handle_in_list(state: &mut State, input: PanelInput<'_>) -> Vec<Ef
     match action {
         PickerAction::Accept => {
             let chosen = links.list.chosen().cloned();
-            let outcome = chosen.map_or(Ok(Vec::new()), |what| open(state, what));
-            return state.flash_if_failed(outcome);
+            let outcome = chosen.map_or(Ok(()), |what| open(state, what));
+            state.flash_if_failed(outcome);
         }
         PickerAction::Close => state.panel = None,
         PickerAction::Move(by) => links.list.move_by(by, in_sight),
         PickerAction::Typed => filter(links),
-        PickerAction::Program(effect) => return vec![effect],
+        PickerAction::Program(effect) => state.effects.push(effect),
         PickerAction::Nothing => {}
     }
-    Vec::new()
 }
 
 fn filter(links: &mut LinkList) {

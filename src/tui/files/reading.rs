@@ -7,7 +7,6 @@ use chat_protocol::server::MessageUpdate;
 use crossterm::event::KeyCode;
 
 use crate::input::keys::{Action, MessageAction};
-use crate::model::event::Effect;
 use crate::model::files::previews::{
     CachedPreview, Graphics, PREVIEWS_MAX, Preview, Shape, Viewer,
 };
@@ -76,7 +75,7 @@ pub(super) fn save_files(state: &mut State, files: Vec<FileLink>) -> Outcome {
     if is_idle {
         save_next(state);
     }
-    Ok(Vec::new())
+    Ok(())
 }
 
 fn save_next(state: &mut State) {
@@ -124,23 +123,23 @@ pub(super) fn view_images(state: &mut State, images: Vec<FileLink>) -> Outcome {
     };
     let at = 0;
     state.panel = Some(Panel::Image(Viewer { images, at, list }));
-    Ok(Vec::new())
+    Ok(())
 }
 
-pub(crate) fn handle_in_viewer(state: &mut State, input: PanelInput<'_>) -> Vec<Effect> {
+pub(crate) fn handle_in_viewer(state: &mut State, input: PanelInput<'_>) {
     let (code, action) = match input {
         PanelInput::Key(key) => (Some(key.code), state.keys.message_action(key)),
         PanelInput::Click(_) => (None, Some(Action::View)),
-        PanelInput::Paste(_) | PanelInput::Wheel(_) => return Vec::new(),
+        PanelInput::Paste(_) | PanelInput::Wheel(_) => return,
     };
     let Some(Panel::Image(viewer)) = &mut state.panel else {
-        return Vec::new();
+        return;
     };
     let last = viewer.images.len() - 1;
     match (code, action) {
         (_, Some(Action::Save)) => {
             let outcome = save(state);
-            return state.flash_if_failed(outcome);
+            state.flash_if_failed(outcome);
         }
         (Some(KeyCode::Left), _) | (_, Some(Action::Message(MessageAction::Up))) => {
             viewer.at = viewer.at.saturating_sub(1);
@@ -154,7 +153,6 @@ pub(crate) fn handle_in_viewer(state: &mut State, input: PanelInput<'_>) -> Vec<
         }
         _ => {}
     }
-    Vec::new()
 }
 
 /// Closes the viewer if its file has left its message.

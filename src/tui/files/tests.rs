@@ -87,7 +87,7 @@ impl TestClient {
         let mut next = TestClient::new(80, 24);
         next.state.now += days * DAY;
         uploading::restore(&mut next.state, serde_json::from_str(&saved).unwrap());
-        next.restore_outbox(&self.state.unsent);
+        next.restore_outbox(&self.state.outbox.entries);
         next.online("n1");
         next
     }
@@ -174,7 +174,7 @@ fn a_file_is_uploaded_again_before_a_message_that_has_waited_for_a_day() {
         let again = later.upload();
         later.finish(&again, file);
         assert_eq!(later.sent_texts() == text, is_sent, "{days} {file}");
-        assert_eq!(later.state.unsent[0].failed.is_none(), is_sent);
+        assert_eq!(later.state.outbox.entries[0].failed.is_none(), is_sent);
     }
 }
 
@@ -227,7 +227,7 @@ fn ten_files_fit_and_go_after_a_text_that_leaves_no_room_for_them() {
     alice.handle_event(TuiEvent::Paste("x".repeat(3_900)));
     alice.press(KeyCode::Enter);
     assert_eq!(alice.sent_texts(), ["x".repeat(3_900)]);
-    assert_eq!(alice.state.unsent.len(), 2);
+    assert_eq!(alice.state.outbox.entries.len(), 2);
 }
 
 #[test]

@@ -7,7 +7,6 @@ use chat_protocol::files::{FileLink, MESSAGE_FILES_MAX};
 use chat_protocol::{MessageId, RoomRef, Ts};
 
 use super::attaching::describe_failure;
-use crate::model::event::Effect;
 use crate::model::files::uploads::{Attachment, MessageFiles, Stored, Upload};
 use crate::model::files::{FileJob, TransferId};
 use crate::model::state::State;
@@ -47,7 +46,7 @@ pub(crate) fn restore(state: &mut State, saved: Vec<MessageFiles>) {
                 }
             }
             None => {
-                message.nonce = state.nonces.next(state.now);
+                message.nonce = state.outbox.nonces.next(state.now);
                 state.files.unsent.push(message);
             }
         }
@@ -55,11 +54,11 @@ pub(crate) fn restore(state: &mut State, saved: Vec<MessageFiles>) {
 }
 
 /// Does what any event can make due.
-pub(crate) fn follow_up(state: &mut State) -> Vec<Effect> {
+pub(crate) fn follow_up(state: &mut State) {
     if state.files.unsent.is_empty() {
-        return Vec::new();
+        return;
     }
-    let outbox = &state.unsent;
+    let outbox = &state.outbox.entries;
     state.files.unsent.retain_mut(|message| {
         let own = outbox.iter().find(|own| own.nonce == message.nonce);
         if own.is_some_and(|own| own.failed.is_some()) {
@@ -72,7 +71,7 @@ pub(crate) fn follow_up(state: &mut State) -> Vec<Effect> {
         own.is_some() || message.words.is_none()
     });
     start_due(state);
-    outbox::send_uploaded(state)
+    outbox::send_uploaded(state);
 }
 
 fn start_due(state: &mut State) {
@@ -128,11 +127,7 @@ fn is_due(file: &Attachment, id: &MessageId, now: Ts) -> bool {
     may_begin && file.line(id, now).is_none()
 }
 
-pub(crate) fn uploaded(
-    state: &mut State,
-    id: TransferId,
-    result: Result<Uploaded, TransferError>,
-) -> Vec<Effect> {
+pub(crate) fn uploaded(state: &mut State, id: TransferId, result: Result<Uploaded, TransferError>) {
     let now = state.now;
     let is_online = state.is_online();
     let found = state.files.unsent.iter_mut().find_map(|message| {
@@ -141,7 +136,7 @@ pub(crate) fn uploaded(
         Some((message.nonce.clone(), message.words.is_some(), file))
     });
     let (Some((nonce, is_in_outbox, file)), Some(me)) = (found, &state.me) else {
-        return Vec::new();
+        return;
     };
     let message = MessageId::new(&me.uid, &nonce);
     let Err(why) = apply(file, result, &message, now, is_online) else {
@@ -149,15 +144,15 @@ pub(crate) fn uploaded(
             let told = format!("{} {warning}", file.name);
             state.flash_news(told);
         }
-        return Vec::new();
+        return;
     };
     let name = file.name.clone();
     if is_in_outbox {
-        return outbox::fail(state, &nonce, format!("{name}: {why}"));
+        outbox::fail(state, &nonce, format!("{name}: {why}"));
+        return;
     }
     let told = describe_failure(state, &name, &why);
     state.flash_news(told);
-    Vec::new()
 }
 
 /// Notes the result of an upload. Returns an error if the user has to decide how to go on.

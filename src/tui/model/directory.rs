@@ -30,6 +30,9 @@ pub(crate) struct Directory {
     pub team_notes: Vec<String>,
     /// The name that the client has made of a typed full name, and that full name, until the user has a password.
     pub typed_full_name: Option<(UserName, String)>,
+    /// Former names of the user's conversation partners that now belong to somebody else. `/msg` asks for confirmation
+    /// before it sends a text to such a name.
+    pub reused_names: Vec<String>,
 }
 
 /// In a large chat, the client has only the people and rooms that it has asked for.

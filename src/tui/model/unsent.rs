@@ -25,7 +25,7 @@ pub(crate) fn messages_in_view<'a>(
     room: &'a str,
     thread: Option<&'a ThreadPane>,
 ) -> impl DoubleEndedIterator<Item = &'a OutboxEntry> {
-    let unsent = state.unsent.iter();
+    let unsent = state.outbox.entries.iter();
     let pane = thread.filter(|pane| pane.room.name == room);
     let is_here = move |own: &OutboxEntry| {
         pane.is_none_or(|pane| {
@@ -38,14 +38,18 @@ pub(crate) fn messages_in_view<'a>(
 
 /// Returns the changes that this user has made, in all rooms, and that no node has acknowledged.
 pub fn changes(state: &State) -> impl DoubleEndedIterator<Item = (&OutboxEntry, &OutboxChange)> {
-    state.unsent.iter().filter_map(|own| match &own.what {
-        OutboxContent::Change { change } => Some((own, change)),
-        OutboxContent::Message { .. } => None,
-    })
+    state
+        .outbox
+        .entries
+        .iter()
+        .filter_map(|own| match &own.what {
+            OutboxContent::Change { change } => Some((own, change)),
+            OutboxContent::Message { .. } => None,
+        })
 }
 
 pub fn find<'a>(state: &'a State, nonce: &Nonce) -> Option<&'a OutboxEntry> {
-    state.unsent.iter().find(|own| own.nonce == *nonce)
+    state.outbox.entries.iter().find(|own| own.nonce == *nonce)
 }
 
 /// Returns a label, such as " … deleting", for each change to this message that no node has acknowledged yet. Leaves

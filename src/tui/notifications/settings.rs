@@ -44,8 +44,11 @@ fn hand_over(state: &mut State, settings: &NotifySettings) {
             pause.and_then(|until| u32::try_from(until.since(state.now).as_secs() / 60 + 1).ok());
         changes.extend(minutes.map(pause_change));
     }
-    if let (None, Some(hours), Some(zone)) = (&settings.quiet, state.quiet, zone_name(&state.zone))
-        && notify::are_kept_by_node(state)
+    if let (None, Some(hours), Some(zone)) = (
+        &settings.quiet,
+        state.bell.quiet_hours,
+        zone_name(&state.zone),
+    ) && notify::are_kept_by_node(state)
     {
         changes.push(quiet_change(Some(hours), Some(zone)));
     }
@@ -73,7 +76,7 @@ pub fn set_level(state: &mut State, level: NotifyLevel) -> Outcome {
         state.device.levels.insert(name, level);
     };
     confirm(state, level_text(level, &title), is_sent);
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Turns "do not disturb" on for this many minutes; 0 turns it off.
@@ -82,7 +85,7 @@ pub fn set_pause(state: &mut State, minutes: u32) -> Outcome {
     state.device.has_unsent_levels |= !is_sent;
     state.device.paused_until = (minutes > 0).then(|| state.now + minutes * MINUTE);
     confirm(state, pause_text(state), is_sent);
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Sets or ends the quiet hours. Without `zone`, they are in this machine's time zone.
@@ -102,10 +105,11 @@ pub fn set_quiet(state: &mut State, hours: Option<Quiet>, zone: Option<TimeZone>
     }
     let zone = name.as_deref().and_then(find_zone);
     let is_sent = send(state, is_for_node, quiet_change(hours, name))?;
-    state.quiet = hours;
+    state.bell.quiet_hours = hours;
     state.notifications.quiet_zone = zone.filter(|_| is_sent);
     confirm(state, quiet_text(state), is_sent);
-    Ok(vec![Effect::KeepQuiet(hours)])
+    state.effects.push(Effect::KeepQuiet(hours));
+    Ok(())
 }
 
 pub fn level_text(level: NotifyLevel, room: &str) -> String {
@@ -128,7 +132,7 @@ pub fn pause_text(state: &State) -> String {
 pub fn quiet_text(state: &State) -> String {
     let zone = state.notifications.quiet_zone.as_ref().and_then(zone_name);
     let zone = zone.map_or(String::new(), |zone| format!(" ({zone})"));
-    match state.quiet {
+    match state.bell.quiet_hours {
         Some(hours) => format!("quiet hours: {hours}{zone}; /quiet off removes them"),
         None => "you have no quiet hours; /quiet 22:00-07:00 sets them".to_owned(),
     }

@@ -102,7 +102,7 @@ pub fn test(state: &mut State) -> Outcome {
         test: Some(true),
         ..request::NotifyTarget::default()
     };
-    let effects = ask(state, change, move |answer| {
+    ask(state, change, move |answer| {
         let lines = answer.tests.iter().flatten().map(|test| {
             let title = titles.get(&test.id).map_or("a new device", String::as_str);
             let result = if test.ok { "sent" } else { "failed" };
@@ -116,7 +116,7 @@ pub fn test(state: &mut State) -> Outcome {
         Some(Vec::from_iter(lines).join("\n"))
     })?;
     state.show_flash("sending a test …");
-    Ok(effects)
+    Ok(())
 }
 
 fn added(answer: &NotifySettings) -> Option<String> {

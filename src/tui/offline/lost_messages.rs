@@ -83,7 +83,7 @@ pub(crate) fn command(state: &mut State, arguments: &str) -> Outcome {
         "dismiss" => {
             state.offline.copy.drop_lost(|_| true);
             state.show_flash("the lost messages are deleted from this device");
-            Ok(Vec::new())
+            Ok(())
         }
         _ => Err("use /lost, /lost resend or /lost dismiss".into()),
     }
@@ -133,5 +133,6 @@ fn resend_own(state: &mut State) -> Outcome {
     copy.drop_lost(|message| {
         message.uid == me && entries.iter().any(|own| own.nonce == message.nonce)
     });
-    Ok(outbox::submit_in_their_rooms(state, entries))
+    outbox::submit_in_their_rooms(state, entries);
+    Ok(())
 }

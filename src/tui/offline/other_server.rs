@@ -7,28 +7,30 @@ use chat_protocol::{Uid, UserName};
 
 use super::sync;
 use crate::dialogs::password_prompt;
-use crate::model::event::Effect;
 use crate::model::state::offline::OtherServer;
 use crate::model::state::{Overlay, State};
 use crate::reading::refresh;
 
 /// Handles what a server has made of this user's token.
-pub(crate) fn judged(state: &mut State, uid: &Uid, verdict: TokenVerdict) -> Vec<Effect> {
+pub(crate) fn judged(state: &mut State, uid: &Uid, verdict: TokenVerdict) {
     if verdict == TokenVerdict::Revoked {
         state.offline.other_server = None;
         let stamp = state.offline.copy.stamp.as_ref();
         if stamp.is_none_or(|stamp| stamp.uid == *uid) {
             sync::forget(state);
         }
-        return Vec::new();
+        return;
     }
     state.offline.other_server = Some(OtherServer {
         verdict: Some(verdict),
         has_just_answered: true,
     });
-    match (state.code_at_start.take(), state.refused_name.clone()) {
+    match (
+        state.sign_in.code_at_start.take(),
+        state.sign_in.refused_name.clone(),
+    ) {
         (Some(ticket), Some(name)) => password_prompt::use_code(state, ticket.as_str(), name),
-        _ => Vec::new(),
+        _ => {}
     }
 }
 
@@ -54,7 +56,7 @@ pub(crate) fn session_opened(state: &mut State, uid: &Uid) -> bool {
 
 /// Opens the prompt of a new device, because the server may be open, or may want a password or a code.
 pub(crate) fn ask_to_sign_in(state: &mut State, name: Option<UserName>) {
-    let name = name.or(state.refused_name.clone());
+    let name = name.or(state.sign_in.refused_name.clone());
     let loss = match state.offline.copy.stamp {
         Some(_) => " Signing in as another account deletes your offline copy.",
         None => "",
@@ -64,9 +66,8 @@ pub(crate) fn ask_to_sign_in(state: &mut State, name: Option<UserName>) {
 }
 
 /// Closes that prompt, and goes back to waiting for the user's chat.
-pub(crate) fn keep_waiting(state: &mut State) -> Vec<Effect> {
+pub(crate) fn keep_waiting(state: &mut State) {
     state.overlay = Overlay::None;
-    state.ticket = None;
+    state.sign_in.ticket = None;
     state.tell_client([Command::Retry]);
-    Vec::new()
 }

@@ -37,7 +37,7 @@ pub(crate) fn follow_up(state: &mut State) {
     let lost_at = *offline.lost_at.get_or_insert(state.now);
     if offline.copy.stamp.is_none()
         || lost_at.is_within_last(SHOWN_AFTER, state.now)
-        || state.link == ConnectionState::NeedsName
+        || state.connection.status == ConnectionState::NeedsName
     {
         return;
     }
@@ -108,7 +108,8 @@ fn restore_reader(state: &mut State) {
         member: true,
         admin: false,
         words: state
-            .words
+            .filters
+            .keywords
             .iter()
             .chain(&state.device.words)
             .cloned()
@@ -196,7 +197,9 @@ fn open_conversations(state: &mut State) {
     }));
     recent.sort_by_key(|(last, ..)| Reverse(*last));
     for (_, name, copy) in recent.into_iter().take(CONVERSATIONS_MAX) {
-        if state.index_of(&name).is_some() || state.ignored.contains(name.trim_start_matches('@')) {
+        if state.index_of(&name).is_some()
+            || state.filters.ignored.contains(name.trim_start_matches('@'))
+        {
             continue;
         }
         if let Some(people) = &copy.heading.group {

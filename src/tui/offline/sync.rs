@@ -266,7 +266,9 @@ fn ask(state: &mut State) {
     let copy = &state.offline.copy;
     // A restart closes the conversations, and `--room` opens only some rooms. Their copies stay.
     let stays = |name: &String| match state.index_of(name).map(|at| state.rooms[at].join_plan) {
-        None | Some(JoinPlan::WhenShown) => name.starts_with('@') || !state.opens_own_rooms,
+        None | Some(JoinPlan::WhenShown) => {
+            name.starts_with('@') || !state.room_list.opens_own_rooms
+        }
         Some(_) => false,
     };
     let closed = copy

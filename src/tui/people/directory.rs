@@ -9,7 +9,6 @@ use chat_protocol::{Uid, request};
 use super::notify;
 use crate::conversation;
 use crate::model::directory::presence_of;
-use crate::model::event::Effect;
 use crate::model::state::State;
 use crate::model::state::asking::Topic;
 
@@ -74,7 +73,7 @@ pub fn look_for(state: &mut State, people: Vec<Uid>) {
 }
 
 /// Replaces the directory with the node's whole list.
-fn replace(state: &mut State, people: Vec<Person>) -> Vec<Effect> {
+fn replace(state: &mut State, people: Vec<Person>) {
     let (removed, people): (Vec<_>, Vec<_>) = people
         .into_iter()
         .partition(|person| person.presence == PersonPresence::Removed);
@@ -95,18 +94,16 @@ fn replace(state: &mut State, people: Vec<Person>) -> Vec<Effect> {
     let names = people
         .iter()
         .map(|person| (&person.uid, person.name.as_str(), person.name.as_str()));
-    let effects = notify::follow_names(state, names);
+    notify::follow_names(state, names);
     state.directory.people = people
         .into_iter()
         .map(|person| (person.uid.clone(), person))
         .collect();
     state.directory.loaded_at = Some(state.now);
-    effects
 }
 
 /// Applies the entries that have changed.
-pub fn update(state: &mut State, people: Vec<Person>) -> Vec<Effect> {
-    let mut effects = Vec::new();
+pub fn update(state: &mut State, people: Vec<Person>) {
     for person in people {
         let known = state.directory.people.remove(&person.uid);
         let is_removed = person.presence == PersonPresence::Removed;
@@ -124,7 +121,7 @@ pub fn update(state: &mut State, people: Vec<Person>) -> Vec<Effect> {
                 .for_each(|room| room.details.has_members = false);
         }
         if let Some(known) = known.filter(|known| known.name != person.name && !is_removed) {
-            effects.extend(renamed(state, &person.uid, &known.name, &person.name));
+            renamed(state, &person.uid, &known.name, &person.name);
         }
         if !is_removed {
             state.directory.people.insert(person.uid.clone(), person);
@@ -132,7 +129,6 @@ pub fn update(state: &mut State, people: Vec<Person>) -> Vec<Effect> {
             state.directory.removed_externals.insert(person.uid);
         }
     }
-    effects
 }
 
 /// Notes that somebody is online. The node announces each new member, so an unknown person is a guest.
@@ -163,9 +159,9 @@ pub fn came_online(state: &mut State, user: &UserInfo) {
 }
 
 /// Follows a person to a new name, in lists, reactions and conversations, and among the ignored people.
-pub fn renamed(state: &mut State, uid: &Uid, from: &str, to: &str) -> Vec<Effect> {
+pub fn renamed(state: &mut State, uid: &Uid, from: &str, to: &str) {
     rename(state, uid, from, to);
-    notify::follow_names(state, [(uid, from, to)])
+    notify::follow_names(state, [(uid, from, to)]);
 }
 
 fn rename(state: &mut State, uid: &Uid, from: &str, to: &str) {

@@ -82,14 +82,13 @@ fn opened(
     if !room.is_direct() {
         remember(state, &found.room, found.people);
     }
-    let mut effects = departure.arrive(state, |state| {
+    departure.arrive(state, |state| {
         if room.is_direct() {
             membership::show_conversation(state, |state| {
                 conversation::open(state, &found.room, other.as_ref())
             });
-            Vec::new()
         } else {
-            membership::enter(state, &room)
+            membership::enter(state, &room);
         }
     });
     if !text.is_empty() {
@@ -97,9 +96,9 @@ fn opened(
             text: sending::parse(text)?,
             reply_to: None,
         };
-        effects.extend(outbox::submit_in(state, found.room, message));
+        outbox::submit_in(state, found.room, message);
     }
-    Ok(effects)
+    Ok(())
 }
 
 /// Notes that a private room is a conversation with these people.

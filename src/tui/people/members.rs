@@ -5,7 +5,6 @@ use chat_protocol::requests::{NamedUser, PersonPresence};
 use chat_protocol::{RoomRef, Uid, request};
 
 use crate::model::directory::presence_of;
-use crate::model::event::Effect;
 use crate::model::room::{JoinPlan, TuiRoom};
 use crate::model::state::State;
 use crate::model::state::asking::Topic;
@@ -152,12 +151,13 @@ fn request_members(state: &mut State, room: RoomRef) {
 }
 
 /// Applies the notice that somebody has become a member of a room, or has left it.
-pub fn changed(state: &mut State, name: &str, user: NamedUser, is_member: bool) -> Vec<Effect> {
+pub fn changed(state: &mut State, name: &str, user: NamedUser, is_member: bool) {
     let Some(at) = state.index_of(name) else {
-        return Vec::new();
+        return;
     };
     if state.is_me(&user.uid) && !is_member {
-        return close_left(state, at);
+        close_left(state, at);
+        return;
     }
     let has_account = !state.directory.is_guest(&user.uid) || state.is_external();
     let is_listed = is_member && has_account && !name.starts_with('&');
@@ -170,23 +170,22 @@ pub fn changed(state: &mut State, name: &str, user: NamedUser, is_member: bool) 
             user,
         );
     }
-    Vec::new()
 }
 
 /// Closes a room that the user has left on another device. It stays if it has unsent text, or if the user is just
 /// joining it again.
-pub fn close_left(state: &mut State, at: usize) -> Vec<Effect> {
+pub fn close_left(state: &mut State, at: usize) {
     let room = &state.rooms[at];
     if room.wants_membership
         || room.join_plan == JoinPlan::WhenShown
         || membership::check_closable(state, at).is_err()
     {
-        return Vec::new();
+        return;
     }
     if at == state.active && !room.fresh {
         state.flash_news(format!("you have left {} on another device", room.title()));
     }
     let left = membership::close(state, at, None);
     state.tell_client(left.to_room_ref().map(|room| Command::Leave { room }));
-    vec![state.save_rooms()]
+    state.save_rooms();
 }

@@ -21,7 +21,7 @@ use crate::model::timeline::HistoryEdge;
 use crate::reading::unread;
 
 pub fn are_kept_by_node(state: &State) -> bool {
-    state.is_secure && state.me.as_ref().is_some_and(|me| me.member)
+    state.connection.is_secure && state.me.as_ref().is_some_and(|me| me.member)
 }
 
 /// Sends a change of the settings. If it fails, the node's settings replace those that the client shows.
@@ -35,10 +35,9 @@ pub fn change(state: &mut State, change: request::Notify) -> Outcome {
 }
 
 /// Applies the settings that the node has sent.
-pub fn apply_settings(state: &mut State, settings: answer::Notify) -> Vec<Effect> {
-    let mut effects = Vec::new();
+pub fn apply_settings(state: &mut State, settings: answer::Notify) {
     if settings.stored {
-        effects = apply(state, settings.words, &settings.ignore);
+        apply(state, settings.words, &settings.ignore);
     }
     state.notifications.targets = settings.targets;
     state.notifications.kinds = settings.kinds;
@@ -48,29 +47,41 @@ pub fn apply_settings(state: &mut State, settings: answer::Notify) -> Vec<Effect
         let zone = settings.zone.as_deref().and_then(find_zone);
         state.notifications.quiet_zone = zone;
         let hours = Quiet::parse(&hours);
-        if std::mem::replace(&mut state.quiet, hours) != hours {
-            effects.push(Effect::KeepQuiet(hours));
+        if std::mem::replace(&mut state.bell.quiet_hours, hours) != hours {
+            state.effects.push(Effect::KeepQuiet(hours));
         }
     }
-    effects
 }
 
 /// Returns the keywords and ignored people that the node has to count with, beside those that it keeps.
 pub fn for_counting(state: &State) -> (Option<Vec<String>>, Option<Vec<UserRef>>) {
     let is_local = !are_kept_by_node(state);
     let saved = state.device.words.iter().filter(|_| is_local);
-    let words: Vec<String> = state.words.iter().chain(saved).cloned().collect();
+    let words: Vec<String> = state
+        .filters
+        .keywords
+        .iter()
+        .chain(saved)
+        .cloned()
+        .collect();
     let is_guest = |name: &UserName| {
-        let mut ids = state.ignored.ids().iter();
+        let mut ids = state.filters.ignored.ids().iter();
         !ids.any(|(uid, known)| known == name && state.directory.is_member(uid))
     };
     let names = state
+        .filters
         .ignored
         .names()
         .into_iter()
         .filter(is_guest)
         .map(UserRef::Name);
-    let ids = state.ignored.ids().keys().cloned().map(UserRef::Uid);
+    let ids = state
+        .filters
+        .ignored
+        .ids()
+        .keys()
+        .cloned()
+        .map(UserRef::Uid);
     let ignore: Vec<UserRef> = ids.chain(names).filter(|_| is_local).collect();
     (
         Some(words).filter(|words| !words.is_empty()),
@@ -79,11 +90,11 @@ pub fn for_counting(state: &State) -> (Option<Vec<String>>, Option<Vec<UserRef>>
 }
 
 /// Applies the lists that the node keeps.
-fn apply(state: &mut State, words: Vec<String>, ignore: &[IgnoredUser]) -> Vec<Effect> {
+fn apply(state: &mut State, words: Vec<String>, ignore: &[IgnoredUser]) {
     let (mut all_words, mut ignored) = if are_kept_by_node(state) {
         (Vec::new(), IgnoredUsers::default())
     } else {
-        (state.device.words.clone(), state.ignored.clone())
+        (state.device.words.clone(), state.filters.ignored.clone())
     };
     all_words.retain(|word| !words.contains(word));
     all_words.extend(words);
@@ -91,7 +102,7 @@ fn apply(state: &mut State, words: Vec<String>, ignore: &[IgnoredUser]) -> Vec<E
         ignored.insert(&user.uid, &user.name);
     }
     store_words(state, all_words);
-    store_ignored(state, ignored)
+    store_ignored(state, ignored);
 }
 
 /// Sends the lists of this device to a node that has none yet.
@@ -100,10 +111,11 @@ pub fn hand_over(state: &mut State) {
         .device
         .words
         .iter()
-        .chain(state.words.iter())
+        .chain(state.filters.keywords.iter())
         .take(KEYWORDS_MAX);
     let words: Vec<String> = words.cloned().collect();
     let ignore: Vec<UserRef> = state
+        .filters
         .ignored
         .ids()
         .keys()
@@ -137,12 +149,12 @@ pub fn set_words(state: &mut State, words: Vec<String>) -> Outcome {
         change(state, request)?;
     }
     store_words(state, words);
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Ignores a person, or ends that.
 pub fn toggle_ignored(state: &mut State, name: &UserName) -> Outcome {
-    let mut ignored = state.ignored.clone();
+    let mut ignored = state.filters.ignored.clone();
     let is_ignored = ignored.toggle(name);
     let online = state.user_called(name).map(|user| &user.uid);
     let uid = online
@@ -160,22 +172,23 @@ pub fn toggle_ignored(state: &mut State, name: &UserName) -> Outcome {
         };
         change(state, request)?;
     }
-    Ok(store_ignored(state, ignored))
+    store_ignored(state, ignored);
+    Ok(())
 }
 
 /// Goes on ignoring people under the names that they have now. `people` has each id with its former and present name.
 pub fn follow_names<'a>(
     state: &mut State,
     people: impl IntoIterator<Item = (&'a Uid, &'a str, &'a str)>,
-) -> Vec<Effect> {
-    let mut ignored = state.ignored.clone();
+) {
+    let mut ignored = state.filters.ignored.clone();
     for (uid, former, name) in people {
-        if state.ignored.hides(uid, former) && !state.is_me(uid) {
+        if state.filters.ignored.hides(uid, former) && !state.is_me(uid) {
             ignored.insert(uid, former);
             ignored.insert(uid, name);
         }
     }
-    store_ignored(state, ignored)
+    store_ignored(state, ignored);
 }
 
 fn store_words(state: &mut State, words: Vec<String>) {
@@ -188,7 +201,8 @@ fn store_words(state: &mut State, words: Vec<String>) {
 pub fn update_own_words(state: &mut State) {
     if let Some(me) = &mut state.me {
         let words = state
-            .words
+            .filters
+            .keywords
             .iter()
             .chain(&state.device.words)
             .chain(&state.directory.own_former_names);
@@ -196,9 +210,9 @@ pub fn update_own_words(state: &mut State) {
     }
 }
 
-fn store_ignored(state: &mut State, ignored: IgnoredUsers) -> Vec<Effect> {
-    if ignored == state.ignored {
-        return Vec::new();
+fn store_ignored(state: &mut State, ignored: IgnoredUsers) {
+    if ignored == state.filters.ignored {
+        return;
     }
     // The client opens no conversations with ignored people, so the new counts may open one.
     state.counting.are_all_stale = true;
@@ -232,6 +246,7 @@ fn store_ignored(state: &mut State, ignored: IgnoredUsers) -> Vec<Effect> {
     state.device.ignored = ids
         .map(|(uid, name)| (uid.clone(), name.to_string()))
         .collect();
-    state.ignored = ignored;
-    vec![Effect::KeepIgnored(state.ignored.names())]
+    state.filters.ignored = ignored;
+    let names = state.filters.ignored.names();
+    state.effects.push(Effect::KeepIgnored(names));
 }

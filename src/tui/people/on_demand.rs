@@ -76,7 +76,7 @@ fn watch_shown(state: &mut State) {
 }
 
 fn shown_people(state: &State) -> BTreeSet<Uid> {
-    let rows = usize::from(state.size.1);
+    let rows = usize::from(state.window.size.1);
     let mut shown = Vec::from_iter(state.me.iter().map(|me| &me.uid));
     if let Some(room) = state.room() {
         shown.extend(&room.with);
@@ -171,10 +171,12 @@ fn typed_name(state: &State) -> String {
 fn add_rooms(state: &mut State, mut rooms: Vec<RoomInfo>) {
     rooms.retain(|info| !info.private);
     state
-        .known_rooms
+        .room_list
+        .names
         .retain(|known| rooms.iter().all(|info| info.room != *known));
     state
-        .known_rooms
+        .room_list
+        .names
         .extend(rooms.iter().map(|info| info.room.clone()));
     if let Overlay::Switcher(switcher) = &mut state.overlay {
         switcher

@@ -16,7 +16,7 @@ pub fn choose(state: &mut State, typed: &str) -> Outcome {
         return Err("which image? /picture PATH, or /picture off".to_owned());
     };
     state.files.jobs.push_back(FileJob::OwnPicture(path));
-    Ok(Vec::new())
+    Ok(())
 }
 
 pub fn scaled(state: &mut State, jpeg: Result<Vec<u8>, String>) {

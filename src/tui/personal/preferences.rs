@@ -38,7 +38,7 @@ fn save(state: &mut State, change: request::Preferences, done: String) -> Outcom
     })
 }
 
-pub fn apply(state: &mut State, preferences: UserPreferences) -> Vec<Effect> {
+pub fn apply(state: &mut State, preferences: UserPreferences) {
     let was_known = std::mem::replace(&mut state.personal.has_preferences, true);
     let before = std::mem::replace(&mut state.personal.preferences, preferences.clone());
     state.counting.are_all_stale |= was_known && before.bare_names != preferences.bare_names;
@@ -53,6 +53,7 @@ pub fn apply(state: &mut State, preferences: UserPreferences) -> Vec<Effect> {
     device.favourites = preferences.favourites.into_iter().collect();
     if !std::mem::replace(&mut device.has_moved_muted, true) {
         for room in state
+            .filters
             .muted
             .iter()
             .filter(|room| !preferences.muted.contains(room))
@@ -70,11 +71,11 @@ pub fn apply(state: &mut State, preferences: UserPreferences) -> Vec<Effect> {
             .map(|(room, _)| room.clone()),
     );
     let muted = muted.into_iter().collect();
-    if state.muted == muted {
-        return Vec::new();
+    if state.filters.muted == muted {
+        return;
     }
-    state.muted = muted;
-    store_muted(state)
+    state.filters.muted = muted;
+    store_muted(state);
 }
 
 /// Makes the room at this index a favourite, or ends that.
@@ -167,25 +168,26 @@ fn alarms_text(on: bool) -> &'static str {
     }
 }
 
-pub fn set_muted(state: &mut State, room: String, on: bool) -> Vec<Effect> {
+pub fn set_muted(state: &mut State, room: String, on: bool) {
     state.device.unsent_muting.insert(room.clone(), on);
     if on {
-        state.muted.insert(room);
+        state.filters.muted.insert(room);
     } else {
-        state.muted.remove(&room);
+        state.filters.muted.remove(&room);
     };
-    store_muted(state)
+    store_muted(state);
 }
 
-fn store_muted(state: &mut State) -> Vec<Effect> {
+fn store_muted(state: &mut State) {
     for room in &mut state.rooms {
-        room.muted = state.muted.contains(&room.name);
+        room.muted = state.filters.muted.contains(&room.name);
     }
     let muted = state
+        .filters
         .muted
         .iter()
         .filter_map(|name| RoomRef::parse(name).ok());
-    vec![Effect::KeepMuted(muted.collect())]
+    state.effects.push(Effect::KeepMuted(muted.collect()));
 }
 
 /// Sends the next change of muting that no node knows of. The client calls this after each event.

@@ -55,12 +55,12 @@ pub fn remind_of_text(state: &mut State, text: &str, at: Ts) -> Outcome {
         text: sending::parse(text)?,
         reply_to: None,
     };
-    let effects = outbox::submit_in(state, room, note);
+    outbox::submit_in(state, room, note);
     outbox::follow_last_with(state, FollowUpKind::Reminder(at));
     if !state.has_node() {
         state.show_flash("the reminder will be set when the connection is back");
     }
-    Ok(effects)
+    Ok(())
 }
 
 pub fn reminder_text(state: &State, at: Ts) -> String {

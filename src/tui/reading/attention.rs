@@ -35,14 +35,14 @@ pub(crate) fn is_wanted(state: &State, at: usize, message: &Message, is_live: bo
 
 /// Notifies the user of a message, except during "do not disturb" and the quiet hours, or while the user reads the
 /// message in its room.
-pub fn ring(state: &mut State, at: usize, message: &Message) -> Vec<Effect> {
+pub fn ring(state: &mut State, at: usize, message: &Message) {
     let passes =
         state.personal.preferences.alarms_when_quiet == Some(true) && is_alarm_message(&message.id);
     let is_folded = message.reply_to.is_some() && state.folds_replies_in(&state.rooms[at]);
     if (visibility::is_reading(state, at) && !is_folded)
         || (state.is_silenced_at(message.ts) && !passes)
     {
-        return Vec::new();
+        return;
     }
     remember_ring(state, at, message.ts);
     let unconfirmed = &mut state.notifications.unconfirmed;
@@ -59,7 +59,7 @@ pub fn ring(state: &mut State, at: usize, message: &Message) -> Vec<Effect> {
         title: truncate(&from, TITLE_CELLS_MAX),
         words: truncate(&words, BODY_CELLS_MAX),
     };
-    ring_or_hold_back(state, at, notice, is_folded)
+    ring_or_hold_back(state, at, notice, is_folded);
 }
 
 /// Returns whether the message has rung before it arrived in its room.
@@ -82,12 +82,12 @@ fn remember_ring(state: &mut State, at: usize, ts: Ts) {
 }
 
 /// Notifies the user of mentions from the time without a connection, of which the client has only the number.
-pub(crate) fn ring_for_count(state: &mut State, at: usize, mentions: u32) -> Vec<Effect> {
+pub(crate) fn ring_for_count(state: &mut State, at: usize, mentions: u32) {
     let room = &mut state.rooms[at];
     room.count.rung_for = room.count.since.clone();
     let room = &state.rooms[at];
     if state.level_of(room) == NotifyLevel::None || state.is_silenced_at(state.now) {
-        return Vec::new();
+        return;
     }
     let noun = if room.is_conversation() {
         "new message"
@@ -98,67 +98,64 @@ pub(crate) fn ring_for_count(state: &mut State, at: usize, mentions: u32) -> Vec
         title: truncate(&room.title(), TITLE_CELLS_MAX),
         words: counted(mentions, noun),
     };
-    ring_or_hold_back(state, at, notice, false)
+    ring_or_hold_back(state, at, notice, false);
 }
 
 /// Notifies the user of a followed thread's replies from the time without a connection, unless the newest has rung.
-pub(crate) fn ring_for_thread(state: &mut State, thread: &ThreadState) -> Vec<Effect> {
+pub(crate) fn ring_for_thread(state: &mut State, thread: &ThreadState) {
     let is_open = state
         .thread
         .as_ref()
         .is_some_and(|pane| pane.root == thread.id);
     if state.is_silenced_at(state.now) || (is_open && visibility::is_watching(state)) {
-        return Vec::new();
+        return;
     }
     let words = format!("new replies to: {}", thread.text);
     let Some(at) = state.index_of(&thread.room) else {
         if state.device.levels.get(&thread.room) == Some(&NotifyLevel::None) {
-            return Vec::new();
+            return;
         }
-        return alert(state, &format!("a thread in {}", thread.room), &words);
+        alert(state, &format!("a thread in {}", thread.room), &words);
+        return;
     };
     let room = &state.rooms[at];
     let has_count_rung = room.count.rung_for.is_some() && room.count.rung_for == room.count.since;
     let has_rung = has_count_rung || has_rung_for(state, at, thread.last);
     if has_rung || state.level_of(room) != NotifyLevel::Mentions {
-        return Vec::new();
+        return;
     }
     let notice = DesktopNotification {
         title: truncate(&format!("a thread in {}", room.title()), TITLE_CELLS_MAX),
         words: truncate(&words, BODY_CELLS_MAX),
     };
     remember_ring(state, at, thread.last);
-    ring_or_hold_back(state, at, notice, true)
+    ring_or_hold_back(state, at, notice, true);
 }
 
-fn ring_or_hold_back(
-    state: &mut State,
-    at: usize,
-    notice: DesktopNotification,
-    is_folded: bool,
-) -> Vec<Effect> {
+fn ring_or_hold_back(state: &mut State, at: usize, notice: DesktopNotification, is_folded: bool) {
     if rang_recently(state) {
         let room = state.rooms[at].name.clone();
         let others = state
+            .bell
             .held_back
             .take()
             .map_or(0, |held| held.earlier_count + 1);
-        state.held_back = Some(HeldBack {
+        state.bell.held_back = Some(HeldBack {
             room,
             notice,
             is_folded,
             earlier_count: others,
         });
-        return Vec::new();
+        return;
     }
-    notice_effects(state, notice)
+    ring_now(state, notice);
 }
 
 /// Notifies the user once of a message from a room that the session is not in, or of an edit that mentions them.
-pub(crate) fn announce(state: &mut State, message: Message) -> Vec<Effect> {
+pub(crate) fn announce(state: &mut State, message: Message) {
     let counting = &mut state.counting;
     if message.edited.is_none() && counting.announced.contains(&message.id) {
-        return Vec::new();
+        return;
     }
     counting.announced.push(message.id.clone());
     counting
@@ -168,12 +165,11 @@ pub(crate) fn announce(state: &mut State, message: Message) -> Vec<Effect> {
         .pending_notifications
         .truncate(RECENT_NOTIFICATIONS_MAX - 1);
     counting.pending_notifications.insert(0, message);
-    ring_for_pending(state)
+    ring_for_pending(state);
 }
 
 /// Rings for the announced messages whose rooms are listed by now, and so have a title and a level.
-pub(crate) fn ring_for_pending(state: &mut State) -> Vec<Effect> {
-    let mut effects = Vec::new();
+pub(crate) fn ring_for_pending(state: &mut State) {
     for message in std::mem::take(&mut state.counting.pending_notifications)
         .into_iter()
         .rev()
@@ -182,57 +178,56 @@ pub(crate) fn ring_for_pending(state: &mut State) -> Vec<Effect> {
             Some(at) if state.level_of(&state.rooms[at]) == NotifyLevel::None => {}
             Some(at) => {
                 visibility::doubt_focus(state, at);
-                effects.extend(ring(state, at, &message));
+                ring(state, at, &message);
             }
             None => state.counting.pending_notifications.insert(0, message),
         }
     }
-    effects
 }
 
 /// Sends the waiting notification when the bell may ring again, unless the user is reading the room at that moment.
-pub fn catch_up(state: &mut State) -> Vec<Effect> {
+pub fn catch_up(state: &mut State) {
     if rang_recently(state) {
-        return Vec::new();
+        return;
     }
-    let Some(held) = state.held_back.take() else {
-        return Vec::new();
+    let Some(held) = state.bell.held_back.take() else {
+        return;
     };
     let at = state.index_of(&held.room);
     if at.is_none_or(|at| visibility::is_reading(state, at) && !held.is_folded)
         || state.is_silenced_at(state.now)
     {
-        return Vec::new();
+        return;
     }
     let mut notice = held.notice;
     if held.earlier_count > 0 {
         notice.title = format!("{} (and {} more)", notice.title, held.earlier_count);
     }
-    notice_effects(state, notice)
+    ring_now(state, notice);
 }
 
 /// Notifies the user at once, whatever is on the screen.
-pub(crate) fn alert(state: &mut State, title: &str, words: &str) -> Vec<Effect> {
+pub(crate) fn alert(state: &mut State, title: &str, words: &str) {
     let notice = DesktopNotification {
         title: truncate(title, TITLE_CELLS_MAX),
         words: truncate(words, BODY_CELLS_MAX),
     };
-    notice_effects(state, notice)
+    ring_now(state, notice);
 }
 
-fn notice_effects(state: &mut State, notice: DesktopNotification) -> Vec<Effect> {
-    state.last_bell_at = Some(state.now);
-    vec![Effect::Bell, Effect::Notify(notice)]
+fn ring_now(state: &mut State, notice: DesktopNotification) {
+    state.bell.last_rung_at = Some(state.now);
+    state.effects.push(Effect::Bell);
+    state.effects.push(Effect::Notify(notice));
 }
 
 fn rang_recently(state: &State) -> bool {
-    let last_bell_at = state.last_bell_at;
+    let last_bell_at = state.bell.last_rung_at;
     last_bell_at.is_some_and(|at| at.is_within_last(RING_INTERVAL, state.now))
 }
 
-/// Returns the effect that sets the window's title to the shown room and the unread count, or `None` if the title is
-/// unchanged.
-pub fn title(state: &mut State) -> Option<Effect> {
+/// Sets the window's title to the shown room and the unread count.
+pub fn update_title(state: &mut State) {
     let (unread, urgent) = state.total_unread();
     let counts = unread_label(unread, urgent, false);
     let room = state.room().map(crate::model::room::TuiRoom::title);
@@ -243,9 +238,8 @@ pub fn title(state: &mut State) -> Option<Effect> {
         (None, _) => team.to_owned(),
     };
     let title = truncate(&shown, TITLE_CELLS_MAX);
-    if title == state.title {
-        return None;
+    if title != state.window.title {
+        state.window.title.clone_from(&title);
+        state.effects.push(Effect::Title(title));
     }
-    state.title.clone_from(&title);
-    Some(Effect::Title(title))
 }

@@ -147,5 +147,5 @@ pub fn count_after(state: &State, room: &TuiRoom, last: &ItemPosition) -> u32 {
 fn can_be_unread(state: &State, message: &Message) -> bool {
     !message.deleted
         && !state.is_me(&message.uid)
-        && !state.ignored.hides(&message.uid, &message.from)
+        && !state.filters.ignored.hides(&message.uid, &message.from)
 }

@@ -36,8 +36,14 @@ fn unfold(state: &mut State) -> bool {
     };
     let message = state.room().and_then(|room| room.timeline.message(&id));
     let text = message.and_then(|message| message.text.as_deref());
-    let is_long =
-        text.is_some_and(|text| state.memo.blocks(text).iter().any(|block| block.is_long()));
+    let is_long = text.is_some_and(|text| {
+        state
+            .display
+            .markup_cache
+            .blocks(text)
+            .iter()
+            .any(|block| block.is_long())
+    });
     let Some(room) = state.room_mut().filter(|_| is_long) else {
         return false;
     };

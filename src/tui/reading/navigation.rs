@@ -47,8 +47,8 @@ pub fn show_room(state: &mut State, at: usize) {
         reopen_at_unread(state);
     }
     reader::stop_seeking(state);
-    state.completion = None;
-    state.sent_lines.stop_browsing();
+    state.input.completion = None;
+    state.input.sent_lines.stop_browsing();
 
     if let Some(room) = state.room_mut() {
         room.timeline.reset_skipped();

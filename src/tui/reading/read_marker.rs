@@ -26,7 +26,7 @@ pub fn mark_read(state: &mut State) {
         return;
     }
     clear_count(&mut state.rooms[at]);
-    let sent = state.read_sent;
+    let sent = state.read_markers.last_sent_at;
     if sent.is_some_and(|sent| sent.is_within_last(MARKER_INTERVAL, state.now)) {
         return;
     }
@@ -69,7 +69,7 @@ fn move_marker(state: &mut State) {
     if !online || !room.caught_up {
         return;
     }
-    state.read_sent = Some(state.now);
+    state.read_markers.last_sent_at = Some(state.now);
     send_marker(state, at);
 }
 
@@ -83,7 +83,7 @@ pub fn resend_markers(state: &mut State, another: bool) {
     for at in untold {
         send_marker(state, at);
     }
-    for marker in std::mem::take(&mut state.read_and_closed) {
+    for marker in std::mem::take(&mut state.read_markers.unsent) {
         state.tell_node(marker);
     }
 }
@@ -173,7 +173,7 @@ pub fn before_closing(state: &mut State, at: usize) {
     if state.is_online() {
         send_marker(state, at);
     } else {
-        state.read_and_closed.extend(marker_request(room));
+        state.read_markers.unsent.extend(marker_request(room));
     }
 }
 

@@ -28,7 +28,7 @@ pub(crate) fn fold(state: &mut State) {
     let beside = state
         .thread
         .as_ref()
-        .filter(|_| layout::has_thread_column(state.size));
+        .filter(|_| layout::has_thread_column(state.window.size));
     let open_thread = beside.map(|pane| &pane.root);
     let unread = state
         .attention
@@ -65,7 +65,9 @@ pub(crate) fn fold(state: &mut State) {
         folded
             .hidden
             .extend(replies.iter().map(|reply| reply.id.clone()));
-        replies.retain(|reply| !reply.deleted && !state.ignored.hides(&reply.uid, &reply.from));
+        replies.retain(|reply| {
+            !reply.deleted && !state.filters.ignored.hides(&reply.uid, &reply.from)
+        });
         if open_thread != Some(root)
             && let Some((last, pointer)) = replies.last().zip(pointer(state, room, root, &replies))
         {

@@ -30,7 +30,7 @@ pub fn is_looking(state: &State, at: usize) -> bool {
 pub(crate) fn is_beside_thread(state: &State, at: usize) -> bool {
     let room = state.rooms.get(at).filter(|_| state.active == at);
     state.thread.is_some()
-        && layout::has_thread_column(state.size)
+        && layout::has_thread_column(state.window.size)
         && is_watching(state)
         && room.is_some_and(|room| room.timeline.newer == HistoryEdge::End)
 }
@@ -47,16 +47,17 @@ pub fn is_watching(state: &State) -> bool {
         | Overlay::Switcher(_)
         | Overlay::Search => true,
     };
-    is_at_window(state) && !state.has_slept && !is_covered
+    is_at_window(state) && !state.window.has_slept && !is_covered
 }
 
 /// Returns whether the user is at the terminal's window, as far as the client can tell.
 pub(crate) fn is_at_window(state: &State) -> bool {
-    state.focused && !state.awaits_key && !state.is_unattended()
+    state.window.has_focus && !state.window.awaits_key && !state.is_unattended()
 }
 
 /// Call this before a message that notifies the user is added to the room at index `at`. Unless the terminal reports its
 /// focus, the user may be in another window. So the message rings, and stays unread until the next key.
 pub(crate) fn doubt_focus(state: &mut State, at: usize) {
-    state.awaits_key |= state.focus_reports != FocusReports::Proven && at == state.active;
+    state.window.awaits_key |=
+        state.window.focus_reports != FocusReports::Proven && at == state.active;
 }

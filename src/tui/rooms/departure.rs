@@ -1,7 +1,6 @@
 //! Keeps the user's next words out of the shown room while they are on their way to another one, and after that has
 //! failed. People type on without looking, so the command stays in the composer, and those words become part of it.
 
-use crate::model::event::Effect;
 use crate::model::files::uploads::Place;
 use crate::model::state::asking::Topic;
 use crate::model::state::{Overlay, State};
@@ -38,21 +37,17 @@ impl Departure {
     }
 
     /// Shows the destination, unless the user has turned to something else, and takes their words along.
-    pub(crate) fn arrive(
-        self,
-        state: &mut State,
-        show: impl FnOnce(&mut State) -> Vec<Effect>,
-    ) -> Vec<Effect> {
+    pub(crate) fn arrive(self, state: &mut State, show: impl FnOnce(&mut State)) {
         let Some(typed) = self.typed_since(state) else {
-            return Vec::new();
+            return;
         };
         if self.held.is_empty() {
-            return show(state);
+            show(state);
+            return;
         }
         state.composer_mut().reset();
-        let effects = show(state);
+        show(state);
         state.composer_mut().insert(&typed);
-        effects
     }
 
     /// Says why the user stays, and gives back the command's `text`.
@@ -82,7 +77,7 @@ fn with_unsent(why: String, text: &str) -> String {
 /// A typed slash replaces the command, as it does any that has failed.
 fn put_into_composer(state: &mut State, command: &str) {
     state.composer_mut().insert(command);
-    state.refused = Some(command.to_owned());
+    state.input.refused_line = Some(command.to_owned());
 }
 
 /// Shows a failure in a notice that takes the typed text until the user closes it.

@@ -19,10 +19,10 @@ pub fn copy(state: &mut State, id: MessageId) -> Outcome {
 }
 
 /// Copies the link with which the node has answered. `url` is absent if the chat has no web app.
-fn copy_located(state: &mut State, id: &MessageId, url: Option<String>) -> Vec<Effect> {
+fn copy_located(state: &mut State, id: &MessageId, url: Option<String>) {
     let link = sanitize_text(&url.unwrap_or_else(|| link_to(None, id)), false);
     state.links.copied = Some(link.clone());
-    vec![Effect::Copy(link)]
+    state.effects.push(Effect::Copy(link));
 }
 
 /// Asks the node in which room a message is, to go there.
@@ -43,21 +43,17 @@ pub fn open(state: &mut State, id: MessageId) -> Outcome {
 }
 
 /// Shows a message in its room, and joins the room first if necessary.
-pub fn go_to(state: &mut State, room: &str, id: &MessageId) -> Vec<Effect> {
+pub fn go_to(state: &mut State, room: &str, id: &MessageId) {
     state.monitor.open = false;
     let is_entered = state.find(room).is_some_and(|room| !room.fresh);
     match RoomRef::parse(room) {
         Ok(reference) if !reference.is_direct() && !is_entered => {
-            let effects = membership::enter(state, &reference);
+            membership::enter(state, &reference);
             if let Some(room) = state.room_mut() {
                 room.jump_after_join = Some(id.clone());
             }
-            effects
         }
-        Ok(_) | Err(_) => {
-            jump::to(state, room, id);
-            Vec::new()
-        }
+        Ok(_) | Err(_) => jump::to(state, room, id),
     }
 }
 

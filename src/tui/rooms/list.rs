@@ -67,11 +67,11 @@ pub(crate) fn toggle_shown_section(state: &mut State) -> Outcome {
         .rooms
         .get(state.active)
         .ok_or("no room is open: /join ROOM opens one")?;
-    if !layout::has_room_list(state.size) {
+    if !layout::has_room_list(state.window.size) {
         return Err("this window is too narrow for the list of rooms".to_owned());
     }
     toggle_section(state, state.section_of(room));
-    Ok(Vec::new())
+    Ok(())
 }
 
 pub(crate) fn toggle_section(state: &mut State, section: RoomSection) {
@@ -87,7 +87,7 @@ pub(crate) fn toggle_only_unread(state: &mut State) -> Outcome {
     } else {
         "all rooms are listed"
     });
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Shows the room with this number. A conversation that is not open opens again.
@@ -133,5 +133,5 @@ pub(crate) fn set_number(state: &mut State, typed: &str) -> Outcome {
         (None, _) => {}
     }
     state.show_flash(format!("{title} has the number {number}"));
-    Ok(Vec::new())
+    Ok(())
 }

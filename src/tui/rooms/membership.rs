@@ -5,7 +5,6 @@ use chat_protocol::server::UserInfo;
 use chat_protocol::{RoomRef, UserName};
 
 use crate::conversation::{self, OtherUser};
-use crate::model::event::Effect;
 use crate::model::room::{JoinPlan, Membership, TuiRoom};
 use crate::model::state::State;
 use crate::reading::{navigation, read_marker};
@@ -14,7 +13,7 @@ use crate::reading::{navigation, read_marker};
 const JOIN_MESSAGES: usize = 100;
 
 /// At the start of the client, opens these rooms and conversations, and shows one of them.
-pub fn open_initial(state: &mut State, rooms: &[RoomRef], shown: Option<&RoomRef>) -> Vec<Effect> {
+pub fn open_initial(state: &mut State, rooms: &[RoomRef], shown: Option<&RoomRef>) {
     for reference in rooms {
         let at = state.open(&reference.to_string());
         if !reference.is_direct() {
@@ -33,16 +32,15 @@ pub fn open_initial(state: &mut State, rooms: &[RoomRef], shown: Option<&RoomRef
         room.count.is_marked = state.device.marked_unread.as_ref() == Some(&room.name);
     }
     open_drafted_conversations(state);
-    let effects = join_shown(state);
+    join_shown(state);
     open_outbox_rooms(state);
     state.number_rooms();
-    effects
 }
 
 /// Joins the shown room, unless the client has done so.
-pub(super) fn join_shown(state: &mut State) -> Vec<Effect> {
+pub(super) fn join_shown(state: &mut State) {
     let Some(shown) = state.rooms.get_mut(state.active) else {
-        return Vec::new();
+        return;
     };
     shown.note_activity(state.now);
     let plan = shown.join_plan;
@@ -50,11 +48,13 @@ pub(super) fn join_shown(state: &mut State) -> Vec<Effect> {
         shown.wants_membership |= plan == JoinPlan::WhenShown;
         join(state, state.active, &name);
     }
-    Vec::from_iter((plan == JoinPlan::WhenShown).then(|| state.save_rooms()))
+    if plan == JoinPlan::WhenShown {
+        state.save_rooms();
+    }
 }
 
 /// Shows a room at the user's wish, and joins it if the client is not in it yet.
-pub fn enter(state: &mut State, room: &RoomRef) -> Vec<Effect> {
+pub fn enter(state: &mut State, room: &RoomRef) {
     let name = room.to_string();
     let known = state.index_of(&name);
     let at = state.open(&name);
@@ -63,9 +63,8 @@ pub fn enter(state: &mut State, room: &RoomRef) -> Vec<Effect> {
     if known.is_none() || refused {
         state.rooms[at].wants_membership = true;
         join(state, at, room);
-        return vec![state.save_rooms()];
+        state.save_rooms();
     }
-    Vec::new()
 }
 
 /// Requests to join the rooms that the node has refused, because the user has signed in as somebody else.
@@ -112,7 +111,11 @@ pub fn check_closable(state: &State, at: usize) -> Result<(), String> {
             "your draft in {title} would be lost: send or clear it first"
         ));
     }
-    let here = state.unsent.iter().filter(|own| own.room == left.name);
+    let here = state
+        .outbox
+        .entries
+        .iter()
+        .filter(|own| own.room == left.name);
     let (failed, waiting): (Vec<_>, Vec<_>) = here.partition(|own| own.failed.is_some());
     let messages = waiting.iter().filter(|own| own.is_message()).count();
     let lost = match messages {
@@ -153,7 +156,7 @@ pub fn open_conversation(state: &mut State, name: &UserName) {
         // The name may have belonged to another user before. The room list reveals an earlier conversation with such a
         // previous owner, so request the list in order to show a warning.
         begun.is_begun = true;
-        state.lists_rooms = true;
+        state.room_list.is_stale = true;
     }
 }
 
@@ -170,10 +173,11 @@ pub fn close(state: &mut State, at: usize, back: Option<&str>) -> TuiRoom {
         .room_numbers
         .retain(|_, name| *name != room.name);
     state
-        .drafted_threads
+        .drafts
+        .threads
         .retain(|pane| pane.room.name != room.name);
     state.drop_room_requests(&room.name);
-    state.unsent.retain(|own| own.room != room.name);
+    state.outbox.entries.retain(|own| own.room != room.name);
     state
         .files
         .unsent
@@ -181,7 +185,10 @@ pub fn close(state: &mut State, at: usize, back: Option<&str>) -> TuiRoom {
     if room.is_direct()
         && let Some(newest) = room.timeline.newest_ts()
     {
-        state.closed_conversations.insert(room.name.clone(), newest);
+        state
+            .room_list
+            .closed_conversations
+            .insert(room.name.clone(), newest);
     }
     match at.cmp(&state.active) {
         std::cmp::Ordering::Less => state.active -= 1,
@@ -222,7 +229,7 @@ pub fn show_conversation(state: &mut State, opened: impl FnOnce(&mut State) -> u
 
 /// Opens the direct conversations that have saved drafts, so that the user finds the drafts again.
 pub fn open_drafted_conversations(state: &mut State) {
-    let drafts = state.drafts.iter();
+    let drafts = state.drafts.unopened.iter();
     let direct = drafts.filter(|draft| draft.room.starts_with('@'));
     let direct: Vec<_> = direct
         .map(|draft| (draft.room.clone(), draft.with.clone()))
@@ -235,7 +242,7 @@ pub fn open_drafted_conversations(state: &mut State) {
 
 /// Opens the rooms that have unsent messages or changes from an earlier run.
 pub fn open_outbox_rooms(state: &mut State) {
-    for mut own in std::mem::take(&mut state.unsent) {
+    for mut own in std::mem::take(&mut state.outbox.entries) {
         let is_open = state.index_of(&own.room).is_some();
         let at = match own.with.take() {
             Some(uid) => {
@@ -253,6 +260,6 @@ pub fn open_outbox_rooms(state: &mut State) {
         {
             join(state, at, &name);
         }
-        state.unsent.push(own);
+        state.outbox.entries.push(own);
     }
 }

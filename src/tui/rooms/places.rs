@@ -10,7 +10,6 @@ use chat_protocol::limits::SESSION_ROOMS_MAX;
 use chat_protocol::server::ErrorFrame;
 
 use super::membership;
-use crate::model::event::Effect;
 use crate::model::room::{JoinPlan, Membership, TuiRoom};
 use crate::model::state::State;
 use crate::reading::refresh;
@@ -21,13 +20,12 @@ const PLACES_MAX: usize = SESSION_ROOMS_MAX - 1;
 const BACKGROUND_MESSAGES: usize = 1;
 
 /// The client calls this after each event.
-pub fn join_due(state: &mut State) -> Vec<Effect> {
-    let effects = membership::join_shown(state);
+pub fn join_due(state: &mut State) {
+    membership::join_shown(state);
     if state.is_online() {
         join_waiting(state);
     }
     free_places(state);
-    effects
 }
 
 /// This refusal has no error code of its own. The session may also be in a room that the client has not counted yet.
@@ -79,7 +77,7 @@ fn free_places(state: &mut State) {
             has_place(room)
                 && *at != state.active
                 && !room.read_lost
-                && state.unsent.iter().all(|own| own.room != room.name)
+                && state.outbox.entries.iter().all(|own| own.room != room.name)
         };
         let idle = state.rooms.iter().enumerate().filter(is_idle);
         let Some((at, quietest)) = idle.max_by_key(|(_, room)| rank(room)) else {

@@ -7,7 +7,6 @@ use chat_protocol::{ClientFrame, RoomRef};
 
 use super::{membership, room_states};
 use crate::conversation;
-use crate::model::event::Effect;
 use crate::model::panel::Panel;
 use crate::model::room::{JoinPlan, room_title};
 use crate::model::state::{Overlay, RoomRequest, State};
@@ -16,11 +15,11 @@ use crate::text::sanitize::sanitize_text;
 
 /// Enters the private room that the user has just created with `/create`, and shows it. Adds the people whose names the
 /// user has typed after the room's name.
-pub fn created(state: &mut State, room: &str, people: Vec<UserRef>) -> Vec<Effect> {
+pub fn created(state: &mut State, room: &str, people: Vec<UserRef>) {
     let Ok(room) = RoomRef::parse(room) else {
-        return Vec::new();
+        return;
     };
-    let mut effects = membership::enter(state, &room);
+    membership::enter(state, &room);
     for user in people {
         let request = ClientFrame::Member {
             room: room.clone(),
@@ -31,70 +30,68 @@ pub fn created(state: &mut State, room: &str, people: Vec<UserRef>) -> Vec<Effec
         let sent = state
             .ask_node(request)
             .for_room(room.to_string(), RoomRequest::AddMember);
-        effects.extend(state.flash_if_failed(sent));
+        state.flash_if_failed(sent);
     }
-    effects
 }
 
 /// Opens a room to which somebody has added the user, but keeps showing the current room. If `is_manager` is true, the
 /// user was already in the room and has been made a manager; the function then only shows a notice.
-pub fn invited(state: &mut State, room: &str, by: &str, is_manager: bool) -> Vec<Effect> {
+pub fn invited(state: &mut State, room: &str, by: &str, is_manager: bool) {
     let Ok(reference) = RoomRef::parse(room) else {
-        return Vec::new();
+        return;
     };
     let by = sanitize_text(by, false);
     if is_manager {
         state.flash_news(manager_text(room, &by));
-        return Vec::new();
+        return;
     }
     let text = format!("{by} has added you to {room}");
     state.flash_news(text.clone());
-    let effects = open_behind(state, &reference);
+    open_behind(state, &reference);
     // The flash disappears after a few seconds, so also add its text to the room as a note.
     state.add_note(room, text);
-    effects
 }
 
 /// Opens a room that the user has joined on another device, but keeps showing the current room. `room` may also be a
 /// direct conversation that has moved to this account from the user's guest account on another device.
-pub fn joined_elsewhere(state: &mut State, room: &str) -> Vec<Effect> {
+pub fn joined_elsewhere(state: &mut State, room: &str) {
     if let Some(name) = room.strip_prefix('@') {
-        if !state.ignored.contains(name) {
+        if !state.filters.ignored.contains(name) {
             conversation::open(state, room, None);
         }
-        return Vec::new();
+        return;
     }
     let is_joined = state
         .find(room)
         .is_some_and(|room| room.join_plan != JoinPlan::WhenShown);
     match RoomRef::parse(room) {
-        _ if is_joined => Vec::new(),
+        _ if is_joined => {}
         // The answer to `unread` opens the room, and says whether it is a conversation.
         Ok(RoomRef::Private(_)) => {
             state.counting.stale_rooms.insert(room.to_owned());
-            Vec::new()
         }
         Ok(reference) => open_behind(state, &reference),
-        Err(_) => Vec::new(),
+        Err(_) => {}
     }
 }
 
 /// Opens and joins a room in the background, without switching to it.
-pub fn open_behind(state: &mut State, room: &RoomRef) -> Vec<Effect> {
+pub fn open_behind(state: &mut State, room: &RoomRef) {
     let at = state.open(&room.to_string());
     membership::join(state, at, room);
-    vec![state.save_rooms()]
+    state.save_rooms();
 }
 
 /// Closes all private rooms and drops their messages, because an administrator has removed the user from the chat.
-pub fn forget_all(state: &mut State) -> Vec<Effect> {
+pub fn forget_all(state: &mut State) {
     state
         .panel
         .take_if(|panel| !matches!(panel, Panel::KeyQuestion(..)));
     let names = state.rooms.iter().map(|room| room.name.clone());
     let private: Vec<String> = names.filter(|name| name.starts_with('&')).collect();
-    let effects = private.iter().flat_map(|name| expelled(state, name, None));
-    effects.collect()
+    for name in private {
+        expelled(state, &name, None);
+    }
 }
 
 /// Closes an open text or image, if it may be from this room: the room is shown, or the list below has one of its messages.
@@ -112,9 +109,10 @@ fn close_viewer_of(state: &mut State, room: &str) {
 /// Closes a room that the user may not see any more, and drops its loaded messages. If a public room has become private
 /// and the user is one of its members, the parameter `now` holds the room's new name. The client then opens the room
 /// under that name and keeps the user's draft.
-pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect> {
+pub fn expelled(state: &mut State, room: &str, now: Option<&str>) {
     if let Some(now) = now.filter(|now| now.starts_with('&') == room.starts_with('&')) {
-        return room_states::renamed(state, room, now);
+        room_states::renamed(state, room, now);
+        return;
     }
     state.threads_may_have_fallen(Some(room));
     state
@@ -133,24 +131,28 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect>
         shown.list.set_items(kept.cloned().collect());
     }
     let Some(at) = state.index_of(room) else {
-        return Vec::new();
+        return;
     };
     let was_shown = at == state.active;
     if let Some(now) = now {
         // Closing the room would drop its unsent messages. If the node refuses them, the user can send them again.
-        for own in state.unsent.iter_mut().filter(|own| own.room == room) {
+        for own in state
+            .outbox
+            .entries
+            .iter_mut()
+            .filter(|own| own.room == room)
+        {
             now.clone_into(&mut own.room);
         }
     }
     let panes = state.thread_panes().filter(|pane| pane.room.name == room);
     let replies: Vec<String> = panes.map(|pane| pane.room.composer.text()).collect();
     for text in replies.into_iter().filter(|text| !text.trim().is_empty()) {
-        state.sent_lines.push(text);
+        state.input.sent_lines.push(text);
     }
     let left = membership::close(state, at, None);
     // Without `Command::Leave`, the network client would join the room again on the next connection.
     state.tell_client(left.to_room_ref().map(|room| Command::Leave { room }));
-    let mut effects = Vec::new();
     let title = room_title(room);
     match now.and_then(|now| RoomRef::parse(now).ok()) {
         None if was_shown && !state.has_dialog() && !state.monitor.open => {
@@ -165,7 +167,7 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect>
                 ""
             };
             if has_draft {
-                state.sent_lines.push(draft);
+                state.input.sent_lines.push(draft);
             }
             let text = format!("you are not in {title} any more.{kept}{now}");
             let typed = false;
@@ -173,7 +175,7 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect>
         }
         None => state.flash_news(format!("you are not in {title} any more")),
         Some(now) => {
-            effects.extend(open_behind(state, &now));
+            open_behind(state, &now);
             if let Some(at) = state.index_of(&now.to_string()) {
                 if state.rooms[at].composer.is_idle() {
                     state.rooms[at].composer = left.composer;
@@ -185,6 +187,6 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) -> Vec<Effect>
             state.flash_news(format!("{title} is private now: {now}"));
         }
     }
-    effects.extend([state.save_outbox(), state.save_rooms()]);
-    effects
+    state.save_outbox();
+    state.save_rooms();
 }

@@ -62,7 +62,7 @@ pub fn forget(state: &mut State, is_gone: impl Fn(&Message) -> bool) {
 fn missing_on_screen(state: &State) -> Option<MessageId> {
     let room = state.room()?;
     let timeline = &room.timeline;
-    let rows = usize::from(state.size.1).min(QUOTED_MAX / 2);
+    let rows = usize::from(state.window.size.1).min(QUOTED_MAX / 2);
     let missing = |(_, item): (_, &Item)| {
         let message = &item.post()?.message;
         let id = match timeline.pointer(&message.id) {

@@ -13,8 +13,7 @@ use crate::model::state::State;
 use crate::reading::navigation;
 
 /// Applies what the node says about a room's names, and about whether it is archived.
-pub fn apply(state: &mut State, told: &RoomState) -> Vec<Effect> {
-    let mut effects = Vec::new();
+pub fn apply(state: &mut State, told: &RoomState) {
     state.directory.renamed_rooms.remove(&told.room);
     for name in told.former.iter().chain([&told.room]) {
         set_archived(state, name, told.archived);
@@ -28,11 +27,10 @@ pub fn apply(state: &mut State, told: &RoomState) -> Vec<Effect> {
             (Some(JoinPlan::Done), Ok(from), Ok(to)) => {
                 state.tell_client([Command::FollowRename { from, to }]);
             }
-            _ => effects.extend(renamed(state, former, &told.room)),
+            _ => renamed(state, former, &told.room),
         }
     }
-    effects.push(state.save_rooms());
-    effects
+    state.save_rooms();
 }
 
 fn set_archived(state: &mut State, name: &str, is_archived: bool) {
@@ -51,12 +49,17 @@ fn set_archived(state: &mut State, name: &str, is_archived: bool) {
 }
 
 /// Gives a room its new name, with all that the client holds of it. The network task joins it under that name.
-pub fn renamed(state: &mut State, from: &str, to: &str) -> Vec<Effect> {
-    for draft in state.drafts.iter_mut().filter(|draft| draft.room == from) {
+pub fn renamed(state: &mut State, from: &str, to: &str) {
+    for draft in state
+        .drafts
+        .unopened
+        .iter_mut()
+        .filter(|draft| draft.room == from)
+    {
         to.clone_into(&mut draft.room);
     }
-    if state.muted.remove(from) {
-        state.muted.insert(to.to_owned());
+    if state.filters.muted.remove(from) {
+        state.filters.muted.insert(to.to_owned());
     }
     state.move_room_number(from, to);
     let device = &mut state.device;
@@ -66,9 +69,9 @@ pub fn renamed(state: &mut State, from: &str, to: &str) -> Vec<Effect> {
     if let Some(level) = device.levels.remove(from) {
         device.levels.insert(to.to_owned(), level);
     }
-    state.known_rooms.retain(|known| known != from);
+    state.room_list.names.retain(|known| known != from);
     let Some(at) = state.index_of(from) else {
-        return Vec::new();
+        return;
     };
     let was_shown = at == state.active;
     let at = match state.index_of(to) {
@@ -83,7 +86,7 @@ pub fn renamed(state: &mut State, from: &str, to: &str) -> Vec<Effect> {
         }
     };
     let room = &mut state.rooms[at];
-    room.muted = state.muted.contains(to);
+    room.muted = state.filters.muted.contains(to);
     room.count.is_stale = true;
     room.details.mark_stale();
     // The saved draft names the room, so the next save makes a new one.
@@ -93,8 +96,9 @@ pub fn renamed(state: &mut State, from: &str, to: &str) -> Vec<Effect> {
     if was_shown || !state.rooms[at].fresh {
         state.flash_news(text);
     }
-    let drafts = Effect::KeepDrafts(OnDisk::Later);
-    vec![drafts, state.save_outbox(), state.save_rooms()]
+    state.effects.push(Effect::KeepDrafts(OnDisk::Later));
+    state.save_outbox();
+    state.save_rooms();
 }
 
 /// Drops the entry `former` of a room that is also open under its present name. Returns the index of the one that stays.

@@ -17,13 +17,14 @@ pub(crate) fn join(state: &mut State, room: RoomRef) -> Outcome {
         && name != FIRST_ROOM
         && !state.knows_room(&name)
         && !state.is_external();
-    if !may_create || state.to_confirm.take().as_ref() == Some(&command) {
-        return Ok(membership::enter(state, &room));
+    if !may_create || state.intent.to_confirm.take().as_ref() == Some(&command) {
+        membership::enter(state, &room);
+        return Ok(());
     }
     let departure = Departure::begin(state, &command);
     if !state.has_node() {
         ask_user(state, departure, &name, false);
-        return Ok(Vec::new());
+        return Ok(());
     }
     let same = departure.clone();
     let same_name = name.clone();
@@ -44,9 +45,9 @@ pub(crate) fn join(state: &mut State, room: RoomRef) -> Outcome {
         .then(move |state, found| {
             if found.rooms.is_empty() {
                 ask_user(state, departure, &name, true);
-                return Vec::new();
+                return;
             }
-            departure.arrive(state, |state| membership::enter(state, &room))
+            departure.arrive(state, |state| membership::enter(state, &room));
         })
 }
 
@@ -67,7 +68,7 @@ fn ask_user(state: &mut State, departure: Departure, name: &str, is_missing: boo
         format!("#{name} may not exist. {how} joins or creates it.{meant}")
     };
     departure.fail(state, "", question);
-    state.to_confirm = is_untouched.then_some(command);
+    state.intent.to_confirm = is_untouched.then_some(command);
 }
 
 /// Returns a space and a question, or nothing.
@@ -83,7 +84,7 @@ pub(crate) fn nearest_place(state: &State, typed: &str) -> Option<String> {
     let open = state.rooms.iter().filter(|room| !room.is_conversation());
     let rooms = open
         .map(|room| room.name.clone())
-        .chain(state.known_rooms.iter().cloned());
+        .chain(state.room_list.names.iter().cloned());
     let people = state
         .directory
         .people

@@ -26,7 +26,7 @@ pub(super) fn stored(
 ) -> Vec<Line<'static>> {
     let mut rows = name_rows(state, link.name.as_str(), &details(link), cells, tail);
     let previews = &state.files.previews;
-    let shape = previews.in_timeline(link, cells, state.size);
+    let shape = previews.in_timeline(link, cells, state.window.size);
     let Some(shape) = shape else {
         return rows;
     };

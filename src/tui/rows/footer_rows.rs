@@ -49,7 +49,7 @@ pub(super) fn replies(
     let people = summary
         .people
         .iter()
-        .filter(|person| !state.ignored.hides(&person.uid, &person.name));
+        .filter(|person| !state.filters.ignored.hides(&person.uid, &person.name));
     let names: Vec<&str> = people.map(|person| person.name.as_str()).collect();
     let cells = cells.saturating_sub(width(&count) + width(&unread));
     let names = if names.is_empty() {

@@ -21,8 +21,8 @@ pub(crate) struct ListRows {
 
 pub(crate) fn lay_out(state: &State, shown: &MessageList) -> ListRows {
     let list = &shown.list;
-    let usual = layout::result_rows(state.size);
-    let height = usize::from(layout::search(state.size).list.height);
+    let usual = layout::result_rows(state.window.size);
+    let height = usize::from(layout::search(state.window.size).list.height);
     let whole = whole_text(state, shown);
     let chosen = whole.as_ref().map_or(usual, |text| text.len() + 1);
     let count = 1 + height.saturating_sub(chosen) / usual;
@@ -41,7 +41,7 @@ fn whole_text(state: &State, shown: &MessageList) -> Option<Vec<Line<'static>>> 
         )
     })?;
     let theme = state.theme;
-    let area = layout::search(state.size).list;
+    let area = layout::search(state.window.size).list;
     let renderer = TextRenderer {
         mentions_me: &|_| false,
         theme,
@@ -53,7 +53,10 @@ fn whole_text(state: &State, shown: &MessageList) -> Option<Vec<Line<'static>>> 
         cells: usize::from(area.width).saturating_sub(3).max(2),
     };
     let mut rows = renderer.rows(
-        &state.memo.blocks(&file_lines::with_names(message)?),
+        &state
+            .display
+            .markup_cache
+            .blocks(&file_lines::with_names(message)?),
         None,
         &[],
     );
@@ -80,7 +83,7 @@ fn whole_text(state: &State, shown: &MessageList) -> Option<Vec<Line<'static>>> 
 
 /// Returns the rows of the node's notes on a search, and the parts of the dialog with the results below those rows.
 pub(crate) fn search_layout(state: &State) -> (Vec<Line<'static>>, PickerParts) {
-    let mut parts = layout::search(state.size);
+    let mut parts = layout::search(state.window.size);
     let rows_of = |note: &String| {
         wrap(
             &[(&sanitize_text(note, false), state.theme.warning())],
@@ -95,5 +98,6 @@ pub(crate) fn search_layout(state: &State) -> (Vec<Line<'static>>, PickerParts) 
 }
 
 pub(crate) fn visible_search_results(state: &State) -> usize {
-    (usize::from(search_layout(state).1.list.height) / layout::result_rows(state.size)).max(1)
+    (usize::from(search_layout(state).1.list.height) / layout::result_rows(state.window.size))
+        .max(1)
 }

@@ -125,7 +125,10 @@ fn excerpt(state: &State, message: &Message) -> String {
     let Some(text) = file_lines::with_names(message) else {
         return "deleted".to_owned();
     };
-    let plain = state.memo.plain_text(after_leading_quote(&text));
+    let plain = state
+        .display
+        .markup_cache
+        .plain_text(after_leading_quote(&text));
     Vec::from_iter(plain.split_whitespace()).join(" ")
 }
 

@@ -24,7 +24,9 @@ pub(super) fn rows(state: &State, message: &Message, cells: usize) -> Vec<Line<'
         .filter(|(emoji, _)| !is_urgent || *emoji != URGENT_SIGN);
     let each = reactions.filter_map(|(emoji, names)| {
         let names = names.iter().map(String::as_str);
-        let names: Vec<&str> = names.filter(|name| !state.ignored.contains(name)).collect();
+        let names: Vec<&str> = names
+            .filter(|name| !state.filters.ignored.contains(name))
+            .collect();
         let named = names.iter().take(NAMES_MAX).copied();
         let mut shown = format!("{emoji} {}", named.collect::<Vec<_>>().join(", "));
         if names.len() > NAMES_MAX {

@@ -22,14 +22,14 @@ pub fn message_rows(state: &State) -> usize {
 pub fn screen_regions(state: &State) -> Regions {
     let composer = state.composer();
     let titles = title_cells(state);
-    let thread = thread_column(state.size, titles).filter(|_| state.thread.is_some());
+    let thread = thread_column(state.window.size, titles).filter(|_| state.thread.is_some());
     let rows = composer.row_count(match thread {
-        Some(x) => usize::from(state.size.0 - x - PROMPT_CELLS),
-        None => layout::composer_width(state.size, titles),
+        Some(x) => usize::from(state.window.size.0 - x - PROMPT_CELLS),
+        None => layout::composer_width(state.window.size, titles),
     });
     let aside = composer.purpose != Purpose::New || state.command_target().is_some();
     let mut regions = layout::regions(
-        state.size,
+        state.window.size,
         titles,
         rows,
         aside,
@@ -50,7 +50,7 @@ pub fn screen_regions(state: &State) -> Regions {
             &mut regions.composer,
         ] {
             part.x = x;
-            part.width = state.size.0 - x;
+            part.width = state.window.size.0 - x;
         }
     }
     regions
@@ -74,7 +74,8 @@ fn title_cells(state: &State) -> u16 {
 
 /// Returns the area of the room whose thread stands beside it: a heading, the messages, and a border on the right.
 pub(crate) fn room_beside_thread(state: &State) -> Option<Rect> {
-    let end = thread_column(state.size, title_cells(state)).filter(|_| state.thread.is_some())?;
+    let end =
+        thread_column(state.window.size, title_cells(state)).filter(|_| state.thread.is_some())?;
     let rooms = screen_regions(state).rooms;
     Some(Rect::new(
         rooms.right(),

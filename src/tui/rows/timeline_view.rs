@@ -276,7 +276,7 @@ impl<'a> TimelineView<'a> {
         };
         let mut text = self.quote(message.reply_to.as_ref().filter(|id| !is_obvious(id)));
         let (words, files) = match message.text.as_deref() {
-            Some(text) if self.state.plain => (text, Vec::new()),
+            Some(text) if self.state.display.is_plain => (text, Vec::new()),
             Some(text) => file_lines::split(&message.id, text),
             None => ("message deleted", Vec::new()),
         };
@@ -382,13 +382,17 @@ impl<'a> TimelineView<'a> {
             links: &self.state.links.on_screen,
             cells: self.text_cells(),
         };
-        if self.state.plain {
+        if self.state.display.is_plain {
             dress.plain_rows(&expand_tabs(text, &mut 0), tail)
         } else if chat_markup::is_plain(text) {
             dress.plain_rows(text, tail)
         } else {
             let hint = folds.then(|| self.unfold_hint());
-            dress.rows(&self.state.memo.blocks(text), hint.as_deref(), tail)
+            dress.rows(
+                &self.state.display.markup_cache.blocks(text),
+                hint.as_deref(),
+                tail,
+            )
         }
     }
 

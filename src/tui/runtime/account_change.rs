@@ -17,14 +17,14 @@ impl Runtime {
         {
             return;
         }
-        self.save_unsent(&self.state.unsent.clone());
+        self.save_unsent(&self.state.outbox.entries.clone());
         self.save_drafts(OnDisk::Now);
         let Some(files) = &self.config.account_files else {
             return;
         };
         let exchanged = files.hand_to(member);
         if std::mem::replace(&mut self.files_owner, files.owner()).is_some() {
-            self.state.sent_lines = Default::default();
+            self.state.input.sent_lines = Default::default();
         }
         match exchanged {
             Ok(true) => self.reload_texts(),
@@ -36,9 +36,9 @@ impl Runtime {
         let state = &mut self.state;
         let kept = &self.config.kept;
         state.close_thread();
-        state.drafted_threads.clear();
-        (self.unsent, state.unsent, _) = SavedItems::open(&kept.unsent);
-        (self.drafts, state.drafts, _) = SavedItems::open(&kept.drafts);
+        state.drafts.threads.clear();
+        (self.unsent, state.outbox.entries, _) = SavedItems::open(&kept.unsent);
+        (self.drafts, state.drafts.unopened, _) = SavedItems::open(&kept.drafts);
         for at in 0..state.rooms.len() {
             let room = &mut state.rooms[at];
             (room.composer, room.draft) = Default::default();
@@ -47,7 +47,8 @@ impl Runtime {
         membership::open_drafted_conversations(state);
         // Only the first session sends what it finds. Later, the user decides.
         for own in state
-            .unsent
+            .outbox
+            .entries
             .iter_mut()
             .filter(|own| state.me.is_some() && own.is_message())
         {

@@ -196,7 +196,7 @@ mod tests {
         alice.submit("hello");
         alice.submit("/urgent @bob help");
         let open = || SavedItems::<OutboxEntry>::open(&files.0.unsent);
-        open().0.save(&alice.state.unsent).unwrap();
+        open().0.save(&alice.state.outbox.entries).unwrap();
         private_file::replace(
             &files.0.settings(),
             &serde_json::to_string(&alice.state.device).unwrap(),

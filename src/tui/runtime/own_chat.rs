@@ -48,7 +48,10 @@ impl Runtime {
     pub(super) fn note_rejected_name(&mut self, event: &ClientEvent) {
         if matches!(event, ClientEvent::Token(_, verdict) if *verdict != TokenVerdict::Revoked) {
             let name = &self.config.name;
-            self.state.refused_name.get_or_insert_with(|| name.clone());
+            self.state
+                .sign_in
+                .refused_name
+                .get_or_insert_with(|| name.clone());
         }
     }
 

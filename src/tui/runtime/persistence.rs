@@ -93,7 +93,7 @@ impl Runtime {
     pub(super) fn save_all(&mut self) -> Result<(), String> {
         read_marker::mark_before_hiding(&mut self.state);
         self.run_effects(Vec::new());
-        self.save_unsent(&self.state.unsent.clone());
+        self.save_unsent(&self.state.outbox.entries.clone());
         self.save_drafts(OnDisk::Now);
         self.save_settings();
         self.save_chat();
@@ -118,11 +118,11 @@ pub(super) fn load_settings(state: &mut State, kept: &KeptFiles) -> Option<Strin
     if let Some(Ok(ground)) = state.device.theme.as_deref().map(Ground::parse) {
         state.theme.ground = ground;
     }
-    state.plain |= state.device.plain;
+    state.display.is_plain |= state.device.plain;
     // The file of ignored names decides, because the user may have edited it.
     for (uid, name) in &state.device.ignored {
-        if state.ignored.contains(name) {
-            state.ignored.insert(uid, name);
+        if state.filters.ignored.contains(name) {
+            state.filters.ignored.insert(uid, name);
         }
     }
     None

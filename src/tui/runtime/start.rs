@@ -12,7 +12,7 @@ use crate::tty::terminal::{self, Guard, TerminalError};
 pub async fn run(config: Config) -> Result<Ending, TerminalError> {
     let (guard, screen) = Guard::take(config.mouse)?;
     let mut runtime = Runtime::new(config, screen)?;
-    runtime.state.opens_own_rooms = runtime.config.opens_own_rooms;
+    runtime.state.room_list.opens_own_rooms = runtime.config.opens_own_rooms;
     let account_files = runtime.config.account_files.as_ref();
     runtime.state.account.can_sign_out =
         account_files.is_some() || runtime.config.confinement.is_ssh();
@@ -38,7 +38,8 @@ pub async fn run(config: Config) -> Result<Ending, TerminalError> {
     }
     if let Some(ticket) = runtime.config.ticket.take() {
         let name = runtime.config.name.clone();
-        let effects = password_prompt::use_code_at_start(&mut runtime.state, ticket, name);
+        password_prompt::use_code_at_start(&mut runtime.state, ticket, name);
+        let effects = runtime.state.take_effects();
         runtime.run_effects(effects);
     }
     runtime.client.start();

@@ -59,15 +59,15 @@ impl Runtime {
     pub(super) fn resume(&mut self, guard: &Guard, keyboard: &Keyboard) -> io::Result<()> {
         self.take_terminal_again(guard)?;
         keyboard.take_again();
-        self.state.title.clear();
+        self.state.window.title.clear();
         self.assume_focus(true);
         Ok(())
     }
 
     /// Notes that the client hands the terminal to another program, or gets it back. That is no report of the terminal.
     pub(super) fn assume_focus(&mut self, on: bool) {
-        let focus_reports = self.state.focus_reports;
+        let focus_reports = self.state.window.focus_reports;
         self.handle_event(TuiEvent::Focus(on));
-        self.state.focus_reports = focus_reports;
+        self.state.window.focus_reports = focus_reports;
     }
 }

@@ -31,7 +31,7 @@ impl Wired {
     pub fn new(rooms: &[&str]) -> Wired {
         let mut alice = TestClient::restarted(110, 24, Vec::new(), rooms, None);
         alice.is_detached = true;
-        alice.state.opens_own_rooms = true;
+        alice.state.room_list.opens_own_rooms = true;
         let options = Options {
             nodes: vec!["127.0.0.1:1".to_owned()],
             name: UserName::parse("alice").unwrap(),

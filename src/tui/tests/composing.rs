@@ -291,7 +291,7 @@ fn without_a_room_commands_work_but_a_message_is_refused_and_kept() {
     alice.submit("/msg bob hi");
     assert_eq!(alice.state.room().unwrap().name, "@bob");
     assert!(alice.screen().contains("hi … sending"));
-    alice.state.unsent.clear();
+    alice.state.outbox.entries.clear();
     alice.submit("/leave");
     alice.submit("/rooms");
     assert!(alice.screen().contains("› #"), "{}", alice.screen());

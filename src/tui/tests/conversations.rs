@@ -405,7 +405,7 @@ fn an_unsent_direct_message_keeps_its_recipient_after_a_restart() {
             _ => None,
         });
     let mut later = TestClient::new(80, 24);
-    later.state.unsent = kept.unwrap();
+    later.state.outbox.entries = kept.unwrap();
     later.online("n1");
     assert_eq!(names(&later), ["lobby", "@bob"]);
     assert_eq!(sent_to(&mut later), ["@=uidbob"]);

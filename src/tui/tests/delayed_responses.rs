@@ -150,7 +150,7 @@ impl Simulation {
         world.alice.state.device.shows_replies = true;
         for room in ["lobby", "tea", "ops"] {
             world.node.enter("bob", room);
-            world.alice.state.known_rooms.extend([room.to_owned()]);
+            world.alice.state.room_list.names.extend([room.to_owned()]);
         }
         world.queue_commands();
         world.feed_client(Input::Tick);
@@ -344,7 +344,7 @@ impl Simulation {
         open.sort_unstable();
         let members = self.node.joined_rooms();
         assert_eq!(open, members, "rooms on the screen, and at the node");
-        assert_eq!(state.unsent, []);
+        assert_eq!(state.outbox.entries, []);
         for room in &state.rooms {
             let is_in = room.is_direct() || room.membership == Membership::Joined;
             assert!(is_in && room.caught_up, "{room:#?}");

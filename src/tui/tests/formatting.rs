@@ -270,7 +270,11 @@ fn scrolling_keeps_only_a_limited_number_of_parsed_messages() {
         alice.press(KeyCode::PageUp);
         alice.screen();
     }
-    assert!(alice.state.memo.len() <= 400, "{}", alice.state.memo.len());
+    assert!(
+        alice.state.display.markup_cache.len() <= 400,
+        "{}",
+        alice.state.display.markup_cache.len()
+    );
 }
 
 /// Returns the rows of the screen that show this text from bob, without the columns before the text.

@@ -188,7 +188,7 @@ impl Simulation {
 
     fn check_complete(&self) -> Result<(), TestCaseError> {
         let timeline = &self.alice.state.rooms[0].timeline;
-        let ignored = &self.alice.state.ignored;
+        let ignored = &self.alice.state.filters.ignored;
         let is_shown = |m: &&Message| !ignored.contains(&m.from);
         let held = timeline.messages_newest_first().filter(is_shown);
         let mut held: Vec<&MessageId> = held.map(|m| &m.id).collect();

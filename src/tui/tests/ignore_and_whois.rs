@@ -159,7 +159,7 @@ fn an_ignored_conversation_is_silent_until_its_user_is_unignored() {
     });
     for title in ["#lobby · chat", "(!1) #lobby · chat"] {
         alice.submit("/ignore bob");
-        assert_eq!(alice.state.title, title);
+        assert_eq!(alice.state.window.title, title);
     }
 }
 
@@ -307,7 +307,7 @@ fn whoami_tells_how_the_connection_is_protected() {
     alice.submit("/whoami");
     let said = "you are alice; the connection to n1 is not encrypted";
     assert!(alice.screen().contains(said), "{}", alice.screen());
-    alice.state.node_key = Some("5f1c".repeat(16));
+    alice.state.connection.node_key = Some("5f1c".repeat(16));
     alice.submit("/whoami");
     assert!(
         alice.screen().contains(&"5f1c".repeat(16)),

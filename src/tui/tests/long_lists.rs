@@ -64,7 +64,12 @@ fn devices_are_read_in_pages_and_this_one_comes_first() {
             json!({"type": "devices_page", "re": request["re"], "devices": devices, "next": next}),
         );
     }
-    let ids = alice.state.devices.iter().map(|device| &device.device);
+    let ids = alice
+        .state
+        .account
+        .devices
+        .iter()
+        .map(|device| &device.device);
     assert_eq!(Vec::from_iter(ids), ["3", "2", "1"]);
     assert!(alice.screen().contains("tablet"), "{}", alice.screen());
 }

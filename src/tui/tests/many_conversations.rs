@@ -26,7 +26,7 @@ fn store(wire: &mut Wired, room: &str, n: u64) -> Message {
 fn started(rooms: u64, conversations: u64, prefix: &str) -> Wired {
     let mut wire = Wired::new(&["lobby"]);
     wire.alice.state.now = message(rooms + conversations, "bob", "").ts;
-    wire.alice.state.last_input_at = Some(wire.alice.state.now);
+    wire.alice.state.window.last_input_at = Some(wire.alice.state.now);
     for n in 0..rooms {
         store(&mut wire, &format!("room{n}"), n);
     }

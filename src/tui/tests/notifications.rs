@@ -92,7 +92,7 @@ fn quiet_hours_are_set_by_command_and_kept() {
     alice.handle_event(TuiEvent::Focus(false));
     // The test's clock shows nine in the morning, which is within these quiet hours.
     alice.submit("/quiet 22:00-09:30");
-    let quiet = alice.state.quiet;
+    let quiet = alice.state.bell.quiet_hours;
     assert_eq!(
         quiet.map(|hours| hours.to_string()).as_deref(),
         Some("22:00-09:30")
@@ -110,7 +110,7 @@ fn quiet_hours_are_set_by_command_and_kept() {
         alice.screen()
     );
     alice.submit("/quiet tonight");
-    assert_eq!(alice.state.quiet, quiet);
+    assert_eq!(alice.state.bell.quiet_hours, quiet);
     alice.ctrl('u');
     alice.submit("/quiet off");
     assert!(alice.take_effects().contains(&Effect::KeepQuiet(None)));
@@ -119,7 +119,7 @@ fn quiet_hours_are_set_by_command_and_kept() {
 #[test]
 fn the_terminal_title_shows_the_room_and_the_unread_counts() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    assert_eq!(alice.state.title, "#lobby · chat");
+    assert_eq!(alice.state.window.title, "#lobby · chat");
     alice.handle_event(TuiEvent::Focus(false));
     alice.receive_message(message(1, "bob", "one"));
     alice.receive_message(message(2, "bob", "two"));
@@ -163,7 +163,7 @@ fn only_mentions_count_as_unread_in_a_muted_room() {
 #[test]
 fn a_highlight_word_from_the_settings_counts_as_a_mention() {
     let mut alice = TestClient::new(80, 24);
-    alice.state.words = ["oncall".to_owned()].into();
+    alice.state.filters.keywords = ["oncall".to_owned()].into();
     alice.online("n1");
     alice.enter_lobby(Vec::new(), false);
     alice.handle_event(TuiEvent::Focus(false));
@@ -204,7 +204,7 @@ fn escape_sequences_in_messages_never_reach_the_title_or_notifications() {
 #[test]
 fn without_focus_reports_a_mention_rings_and_stays_unread_until_the_next_key() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    alice.state.focus_reports = FocusReports::Unproven;
+    alice.state.window.focus_reports = FocusReports::Unproven;
     alice.receive_message(message(1, "bob", "nothing in particular"));
     assert_eq!(
         (notifications(&mut alice).len(), alice.state.rooms[0].unread),
@@ -234,7 +234,7 @@ fn only_a_terminal_that_reports_each_loss_of_the_focus_is_believed() {
         (FocusReports::Incomplete, &[false, true], 1),
     ] {
         let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-        alice.state.focus_reports = reports;
+        alice.state.window.focus_reports = reports;
         for has_focus in events {
             alice.handle_event(TuiEvent::Focus(*has_focus));
         }

@@ -24,7 +24,7 @@ const PASSWORD: &str = "sesame at four";
 
 fn secure_client() -> TestClient {
     let mut alice = TestClient::in_lobby(80, 20, Vec::new());
-    alice.state.is_secure = true;
+    alice.state.connection.is_secure = true;
     alice
 }
 
@@ -155,7 +155,7 @@ fn a_members_name_asks_for_the_password_and_offers_another_name() {
 #[test]
 fn there_is_no_field_where_others_could_read_the_password() {
     let mut alice = secure_client();
-    alice.state.is_secure = false;
+    alice.state.connection.is_secure = false;
     alice.submit("/password");
     let screen = alice.screen();
     assert!(screen.contains("others could read a password"), "{screen}");
@@ -167,7 +167,7 @@ fn there_is_no_field_where_others_could_read_the_password() {
 #[test]
 fn an_invitation_brings_somebody_into_a_closed_chat() {
     let mut dora = TestClient::new(80, 20);
-    dora.state.is_secure = true;
+    dora.state.connection.is_secure = true;
     let closed = "this chat is closed: come in with your name and password, or by an invitation";
     name_refused(&mut dora, Refusal::new(ErrorCode::BadPassword, closed));
     assert!(
@@ -199,7 +199,7 @@ fn an_invitation_brings_somebody_into_a_closed_chat() {
 #[test]
 fn a_guest_with_an_invitation_hears_why_their_own_name_is_refused() {
     let mut alice = secure_client();
-    alice.state.ticket = TicketCode::parse("K7QF2M4Z").ok();
+    alice.state.sign_in.ticket = TicketCode::parse("K7QF2M4Z").ok();
     let taken = Refusal::new(ErrorCode::NameTaken, "the name alice is taken");
     name_refused(&mut alice, taken);
     let screen = alice.screen();
@@ -280,7 +280,8 @@ fn the_panel_with_a_link_does_not_take_what_the_user_types() {
     assert_eq!(alice.state.composer().text(), "hi");
     // While the composer contains text, the client does not open the panel with the link. It only shows the link in the
     // room.
-    let effects = crate::commands::run(&mut alice.state, "code").unwrap();
+    crate::commands::run(&mut alice.state, "code").unwrap();
+    let effects = alice.state.take_effects();
     alice.exchange(effects);
     receive_link(&mut alice);
     assert!(matches!(alice.state.overlay, Overlay::None));
@@ -408,7 +409,7 @@ fn a_sign_out_during_a_lost_connection_does_not_take_the_rest_of_a_message_for_t
 fn a_person_signs_in_with_nick_if_the_name_belongs_to_a_member() {
     let mut alice = secure_client().holding(&["nick"]);
     // A code that was looked up and not used makes no difference.
-    alice.state.ticket = TicketCode::parse("K7QF2M4Z").ok();
+    alice.state.sign_in.ticket = TicketCode::parse("K7QF2M4Z").ok();
     alice.submit("/nick bob");
     let re = alice.request_id(|frame| matches!(frame, ClientFrame::Nick { .. }));
     let taken = member_refusal(ErrorCode::NameTaken, "taken");
@@ -444,9 +445,8 @@ fn the_code_of_a_link_signs_in_a_user_whose_former_sign_in_does_not_count_any_mo
     let mut alice = TestClient::new(80, 20);
     let ticket = TicketCode::parse("K7QF2M4Z").unwrap();
     let name = UserName::parse("alice").unwrap();
-    let effects =
-        password_prompt::use_code_at_start(&mut alice.state, ticket.clone(), name.clone());
-    assert_eq!(effects, []);
+    password_prompt::use_code_at_start(&mut alice.state, ticket.clone(), name.clone());
+    assert_eq!(alice.state.effects, []);
     name_refused(
         &mut alice,
         Refusal::new(ErrorCode::BadToken, "sign in again"),

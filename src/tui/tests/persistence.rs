@@ -83,7 +83,7 @@ fn a_room_with_an_unsent_change_cannot_be_left() {
         "{}",
         alice.screen()
     );
-    let nonce = alice.state.unsent[0].nonce.clone();
+    let nonce = alice.state.outbox.entries[0].nonce.clone();
     alice.client_event(ClientEvent::Done { nonce, place: None });
     alice.press(KeyCode::Enter);
     assert!(alice.screen().contains("left #lobby"), "{}", alice.screen());
@@ -100,7 +100,7 @@ fn unsent_changes_of_another_user_are_dropped_at_the_start() {
         kept.uid = Some(uid("mallory"));
     }
     let mut next = TestClient::new(160, 24);
-    next.state.unsent = unsent;
+    next.state.outbox.entries = unsent;
     next.online("n2");
     let screen = next.screen();
     assert!(
@@ -285,7 +285,7 @@ fn a_draft_for_one_user_is_not_given_to_a_later_namesake() {
     assert_eq!(drafts[0].with, Some(uid("bob")));
 
     let mut next = TestClient::new(80, 24);
-    next.state.drafts = drafts;
+    next.state.drafts.unopened = drafts;
     membership::open_drafted_conversations(&mut next.state);
     next.online("n1");
     let mut other = message(2, "bob", "it is me");

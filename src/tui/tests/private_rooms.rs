@@ -99,7 +99,13 @@ fn an_unsent_message_goes_along_when_its_room_becomes_private() {
     let mut alice = TestClient::in_lobby(100, 24, Vec::new());
     alice.submit("not stored yet");
     alice.receive_frame(expelled("lobby", Some("&lobby")));
-    let rooms: Vec<&str> = alice.state.unsent.iter().map(|own| &*own.room).collect();
+    let rooms: Vec<&str> = alice
+        .state
+        .outbox
+        .entries
+        .iter()
+        .map(|own| &*own.room)
+        .collect();
     assert_eq!(rooms, ["&lobby"]);
 }
 
@@ -243,7 +249,7 @@ fn a_private_room_shows_who_becomes_a_member_and_who_is_none_any_more() {
 #[test]
 fn conversations_that_another_device_has_brought_along_open_behind_the_shown_room() {
     let mut alice = TestClient::in_lobby(100, 24, Vec::new());
-    alice.state.ignored = UserName::parse("mallory").into_iter().collect();
+    alice.state.filters.ignored = UserName::parse("mallory").into_iter().collect();
     for room in ["@bob", "@mallory"] {
         let room = room.to_owned();
         alice.receive_frame(ServerFrame::Joined { room });

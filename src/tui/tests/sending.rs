@@ -114,7 +114,7 @@ fn an_unsent_message_is_saved_and_sent_after_the_next_start() {
     assert_eq!(kept.len(), 1);
 
     let mut next = TestClient::new(80, 24);
-    next.state.unsent.clone_from(&kept);
+    next.state.outbox.entries.clone_from(&kept);
     next.online("n2");
     let frames = next.sent_writes();
     assert_eq!(sent_texts(&frames), ["keep me"]);
@@ -123,8 +123,8 @@ fn an_unsent_message_is_saved_and_sent_after_the_next_start() {
     // Mallory wrote the saved message, but alice is signed in now. The client does not resend the message
     // automatically, because it would appear under alice's name.
     let mut other = TestClient::new(160, 24);
-    other.state.unsent = kept;
-    other.state.unsent[0].uid = Some(uid("mallory"));
+    other.state.outbox.entries = kept;
+    other.state.outbox.entries[0].uid = Some(uid("mallory"));
     other.online("n2");
     assert_eq!(other.sent_writes(), []);
     assert!(other.screen().contains("you are another user now"));
@@ -132,7 +132,7 @@ fn an_unsent_message_is_saved_and_sent_after_the_next_start() {
     other.submit("of this user");
     let kept = saved_unsent(&mut other);
     let mut again = TestClient::new(160, 24);
-    again.state.unsent = kept;
+    again.state.outbox.entries = kept;
     again.online("n2");
     assert_eq!(sent_texts(&again.sent_writes()), ["of this user"]);
     again.submit("/resend");
@@ -148,7 +148,7 @@ fn a_refused_message_is_not_resent_automatically_after_a_restart() {
     alice.client_event(ClientEvent::Failed { nonce, error });
     let kept = saved_unsent(&mut alice);
     let mut next = TestClient::new(80, 24);
-    next.state.unsent = kept;
+    next.state.outbox.entries = kept;
     next.online("n1");
     assert_eq!(next.sent_writes(), []);
     assert!(next.screen().contains("not here"), "{}", next.screen());

@@ -42,7 +42,7 @@ use crate::test_support::{TestClient, message, named, uid, user, with};
 /// the lobby, and ivo and lena are offline.
 fn in_team(rooms: &[&str]) -> TestClient {
     let mut alice = TestClient::restarted(110, 24, Vec::new(), rooms, None);
-    alice.state.opens_own_rooms = true;
+    alice.state.room_list.opens_own_rooms = true;
     alice.node = FakeNode::default();
     let people = [
         ("alice", Person::Member),
@@ -70,7 +70,7 @@ fn in_lobby(messages: Vec<Message>) -> TestClient {
 /// Like [`in_lobby`], on a screen of 80 by 24. Alice and ivo are `@oncall`, and her bare name does not notify her.
 fn with_oncall_group(messages: Vec<Message>) -> TestClient {
     let mut alice = in_lobby(messages);
-    alice.state.size = (80, 24);
+    alice.state.window.size = (80, 24);
     let oncall = json!({"name": "oncall", "members": [named("alice"), named("ivo")]});
     alice.hear(json!({"type": "groups", "groups": [oncall]}));
     alice.hear(preferences());

@@ -373,7 +373,7 @@ fn leaving_a_room_reports_unread_mentions() {
 fn a_new_device_opens_the_rooms_of_which_the_user_is_a_member() {
     for is_new_device in [true, false] {
         let mut alice = TestClient::new(80, 24);
-        alice.state.is_new_device = is_new_device;
+        alice.state.sign_in.is_new_device = is_new_device;
         alice.node.fill("ops", &[], &VersionVector::new());
         alice.node.enter("bob", "tea");
         alice.online("n1");

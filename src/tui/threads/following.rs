@@ -4,7 +4,6 @@ use chat_protocol::requests::ThreadState;
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, request};
 
-use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::model::panel::Panel;
 use crate::model::state::State;
@@ -72,19 +71,17 @@ pub fn request_unread(state: &mut State) {
             }
         })
         .then_all_pages(|state, all| {
-            let effects = ring_for_missed_replies(state, &all.threads);
+            ring_for_missed_replies(state, &all.threads);
             state.attention.unread_threads = all.threads;
             state.refresh_thread_list();
-            effects
         });
 }
 
 /// Only the node knows which replies notify the user. After a reconnect, its list is all that tells of those from the
 /// time without a connection.
-fn ring_for_missed_replies(state: &mut State, threads: &[ThreadState]) -> Vec<Effect> {
-    let mut effects = Vec::new();
+fn ring_for_missed_replies(state: &mut State, threads: &[ThreadState]) {
     if !std::mem::take(&mut state.attention.may_have_missed_replies) {
-        return effects;
+        return;
     }
     for thread in threads {
         let known = state
@@ -94,10 +91,9 @@ fn ring_for_missed_replies(state: &mut State, threads: &[ThreadState]) -> Vec<Ef
             if let Some(at) = state.index_of(&thread.room) {
                 visibility::doubt_focus(state, at);
             }
-            effects.extend(attention::ring_for_thread(state, thread));
+            attention::ring_for_thread(state, thread);
         }
     }
-    effects
 }
 
 /// Applies a notice about a thread. Without a state that is sure to be current, the client asks for the list.
@@ -120,23 +116,23 @@ pub fn changed(state: &mut State, thread: Option<&ThreadState>) {
 }
 
 /// Handles a reply in a followed thread. The same message also arrives in its room, where it may ring.
-pub fn notify_of_reply(state: &mut State, root: &MessageId, message: &Message) -> Vec<Effect> {
+pub fn notify_of_reply(state: &mut State, root: &MessageId, message: &Message) {
     state.attention.fresh_reply = Some(message.id.clone());
     let is_open = state.thread.as_ref().is_some_and(|pane| pane.root == *root);
-    if state.ignored.hides(&message.uid, &message.from)
+    if state.filters.ignored.hides(&message.uid, &message.from)
         || (is_open && visibility::is_watching(state))
     {
-        return Vec::new();
+        return;
     }
     match state.index_of(&message.room) {
         Some(at)
             if state.is_in_room(&message.room)
                 && attention::is_wanted(state, at, message, true) =>
         {
-            return Vec::new();
+            return;
         }
         Some(_) => {}
         None => drop(state.counting.stale_rooms.insert(message.room.clone())),
     }
-    attention::announce(state, message.clone())
+    attention::announce(state, message.clone());
 }

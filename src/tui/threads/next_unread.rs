@@ -4,7 +4,6 @@ use chat_protocol::Ts;
 use chat_protocol::requests::ThreadState;
 
 use super::pane;
-use crate::model::event::Effect;
 use crate::model::room::ScrollPosition;
 use crate::model::selection::MessageTarget;
 use crate::model::state::State;
@@ -12,14 +11,14 @@ use crate::reading::{navigation, reader};
 use crate::rows::screen::{page_rows, timeline_view};
 
 /// Goes to the next screen of this room or thread, then to mentions and direct messages, followed threads, and other rooms.
-pub fn show(state: &mut State) -> Vec<Effect> {
+pub fn show(state: &mut State) {
     state.personal.screen_checked_at = None;
     let has_moved = match state.thread {
         Some(_) => continue_thread(state),
         None => continue_room(state),
     };
     if has_moved {
-        return Vec::new();
+        return;
     }
     let open = state.thread.as_ref().map(|pane| &pane.root);
     let mut rooms = state.rooms.iter().enumerate();
@@ -36,7 +35,7 @@ pub fn show(state: &mut State) -> Vec<Effect> {
     let mut threads = state.attention.unread_threads.iter();
     let thread = threads.find(|thread| Some(&thread.id) != open && !is_passed(thread));
     match thread.filter(|_| !has_mention && state.has_node()).cloned() {
-        Some(thread) => return pane::open_in(state, &thread.room, thread.id),
+        Some(thread) => pane::open_in(state, &thread.room, thread.id),
         None if open.is_some()
             && !has_mention
             && state.rooms[state.active].attention_count() > 0 =>
@@ -49,7 +48,6 @@ pub fn show(state: &mut State) -> Vec<Effect> {
         }
         None => navigation::show_next_unread(state),
     }
-    Vec::new()
 }
 
 /// Returns false if the shown room has nothing more to show.

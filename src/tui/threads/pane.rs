@@ -6,7 +6,6 @@ use chat_protocol::server::{Message, MessageUpdate};
 use chat_protocol::{MessageId, RoomRef, Ts, request};
 
 use crate::conversation;
-use crate::model::event::Effect;
 use crate::model::offline_copy::files::NOT_COPIED;
 use crate::model::outcome::Outcome;
 use crate::model::room::{Membership, ScrollPosition, TuiRoom};
@@ -45,7 +44,7 @@ pub fn open(state: &mut State, id: MessageId) -> Outcome {
     shown.people = room.people.clone();
     shown.membership = Membership::Joined;
     shown.fresh = false;
-    shown.timeline.ignore(&state.ignored);
+    shown.timeline.ignore(&state.filters.ignored);
     shown
         .timeline
         .reset(HistoryEdge::Requested, HistoryEdge::End);
@@ -63,13 +62,13 @@ pub fn open(state: &mut State, id: MessageId) -> Outcome {
     restore_draft(state);
     refresh_copied(state);
     load_if_due(state);
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Like [`open`], at this position.
 pub fn open_at(state: &mut State, id: MessageId, position: ScrollPosition) -> Outcome {
     state.close_thread();
-    let effects = open(state, id)?;
+    open(state, id)?;
     if let Some(pane) = state.thread.as_deref_mut() {
         pane.resume_at = Some(position).filter(|position| *position != ScrollPosition::Newest);
     }
@@ -77,27 +76,25 @@ pub fn open_at(state: &mut State, id: MessageId, position: ScrollPosition) -> Ou
         show_start(state);
         reader::snap_to_newest(state);
     }
-    Ok(effects)
+    Ok(())
 }
 
 /// Like [`open`], in any room. The room's other messages stay unread.
-pub fn open_in(state: &mut State, room: &str, id: MessageId) -> Vec<Effect> {
+pub fn open_in(state: &mut State, room: &str, id: MessageId) {
     navigation::remember_place(state);
-    let effects = match RoomRef::parse(room) {
+    match RoomRef::parse(room) {
         Ok(reference) if reference.is_direct() => {
             let at = conversation::open(state, room, None);
             navigation::show_room(state, at);
-            Vec::new()
         }
         Ok(reference) => membership::enter(state, &reference),
-        Err(_) => return Vec::new(),
-    };
+        Err(_) => return,
+    }
     state.rooms[state.active].details.threads.opens_after_join = Some(id);
-    effects
 }
 
 /// Opens the thread that has waited for its room, and loads the open one. The client calls this after each event.
-pub fn follow_up(state: &mut State) -> Vec<Effect> {
+pub fn follow_up(state: &mut State) {
     load_if_due(state);
     if let Some(pane) = &state.thread
         && pane.room.position == ScrollPosition::Newest
@@ -115,14 +112,14 @@ pub fn follow_up(state: &mut State) -> Vec<Effect> {
         .room_mut()
         .filter(|room| room.is_entered() || !has_node);
     let Some(id) = room.and_then(|room| room.details.threads.opens_after_join.take()) else {
-        return Vec::new();
+        return;
     };
     let outcome = open(state, id.clone());
     if let Some(pane) = state.thread.as_deref_mut().filter(|pane| pane.root != id) {
         pane.jump_to = Some(id);
         show_start(state);
     }
-    state.flash_if_failed(outcome)
+    state.flash_if_failed(outcome);
 }
 
 /// Without a node, fills a thread that has not loaded with the messages that the room and the offline copy have.
@@ -211,10 +208,11 @@ fn restore_draft(state: &mut State) {
         return;
     };
     let drafted = state
-        .drafted_threads
+        .drafts
+        .threads
         .iter()
         .position(|drafted| drafted.root == pane.root);
-    if let Some(drafted) = drafted.map(|at| state.drafted_threads.remove(at).room) {
+    if let Some(drafted) = drafted.map(|at| state.drafts.threads.remove(at).room) {
         pane.room.composer = drafted.composer;
         pane.room.draft = drafted.draft;
     }

@@ -12,7 +12,6 @@ use chat_protocol::server::Message;
 use chat_protocol::{ErrorCode, MessageId, RoomRef, VersionVector, request};
 
 use crate::conversation;
-use crate::model::event::Effect;
 use crate::model::room::JoinPlan;
 use crate::model::state::State;
 use crate::model::state::asking::Topic;
@@ -85,12 +84,12 @@ pub fn count_reply_as_mention(state: &mut State, name: String, id: MessageId) {
 }
 
 /// Handles a message that notifies the user in a room that the client has not joined.
-pub fn mentioned(state: &mut State, message: Message) -> Vec<Effect> {
-    if state.ignored.hides(&message.uid, &message.from) {
-        return Vec::new();
+pub fn mentioned(state: &mut State, message: Message) {
+    if state.filters.ignored.hides(&message.uid, &message.from) {
+        return;
     }
     changed(state, Some(message.room.clone()));
-    attention::announce(state, message)
+    attention::announce(state, message);
 }
 
 /// Sends the request that is due, if any. The client calls this after each event.
@@ -175,31 +174,25 @@ fn ask(state: &mut State, room: Option<RoomRef>, after: Option<String>, mut so_f
                 .map(|entry| (entry, Arc::clone(&since))),
         );
         if page.next.is_none() {
-            return apply(state, name.as_deref(), so_far, &since);
+            apply(state, name.as_deref(), so_far, &since);
+            return;
         }
         ask(state, None, page.next, so_far);
-        Vec::new()
     });
 }
 
 /// Applies the answer for one room or for all.
-fn apply(
-    state: &mut State,
-    asked: Option<&str>,
-    entries: Vec<Entry>,
-    since: &Arc<VersionVector>,
-) -> Vec<Effect> {
+fn apply(state: &mut State, asked: Option<&str>, entries: Vec<Entry>, since: &Arc<VersionVector>) {
     if !state.counting.has_answer {
         // In a large chat, a reconnect needs the list only to learn which name a partner has lost.
         let on_demand = &state.directory.on_demand;
         let has_lost_name = entries.iter().any(|(it, _)| {
             it.room.starts_with("@=") && !on_demand.nameless_conversations.contains(&it.room)
         });
-        state.lists_rooms |= has_lost_name || !on_demand.lacks_rooms;
+        state.room_list.is_stale |= has_lost_name || !on_demand.lacks_rooms;
         request_the_rest(state);
     }
-    let saved = state.save_rooms();
-    let mut effects = Vec::new();
+    let saved = state.rooms_to_save();
     let mut listed = HashSet::new();
     let follows_reconnect = asked.is_none() && std::mem::take(&mut state.counting.may_have_missed);
     for (mut entry, since) in entries {
@@ -209,7 +202,7 @@ fn apply(
             entry.room.clone_from(present);
         }
         let was_listed = state.index_of(&entry.room).is_some();
-        if let Some(at) = place(state, &entry, asked.is_some(), &mut effects) {
+        if let Some(at) = place(state, &entry, asked.is_some()) {
             let room = &mut state.rooms[at];
             listed.insert(room.name.clone());
             room.note_activity(entry.last);
@@ -222,11 +215,11 @@ fn apply(
                 && missed > 0
                 && !has_pending_notification(state, at)
             {
-                effects.extend(attention::ring_for_count(state, at, missed));
+                attention::ring_for_count(state, at, missed);
             }
         }
     }
-    effects.extend(attention::ring_for_pending(state));
+    attention::ring_for_pending(state);
     for at in (0..state.rooms.len()).rev() {
         let room = &state.rooms[at];
         if asked.is_none() && !room.count.is_stale && !listed.contains(&room.name) {
@@ -240,13 +233,14 @@ fn apply(
     if let Some(room) = asked.and_then(|name| state.find(name)) {
         room.count.is_known = true;
     }
-    effects.extend(Some(state.save_rooms()).filter(|now| *now != saved));
+    if state.rooms_to_save() != saved {
+        state.save_rooms();
+    }
     // A notification whose room this answer has not listed was read elsewhere, and must not ring when the room opens later.
     let counting = &mut state.counting;
     counting
         .pending_notifications
         .retain(|message| counting.stale_rooms.contains(&message.room));
-    effects
 }
 
 /// Sends the session's other first requests, which have waited for the counts.
@@ -263,12 +257,7 @@ fn has_pending_notification(state: &State, at: usize) -> bool {
 }
 
 /// Opens or closes the room of an entry. Returns the room's index if it is in the list afterwards.
-fn place(
-    state: &mut State,
-    entry: &RoomUnread,
-    is_asked_alone: bool,
-    effects: &mut Vec<Effect>,
-) -> Option<usize> {
+fn place(state: &mut State, entry: &RoomUnread, is_asked_alone: bool) -> Option<usize> {
     let name = entry.room.as_str();
     if name.starts_with('@') {
         let other = groups::partner(entry.people.as_deref().unwrap_or_default());
@@ -287,11 +276,12 @@ fn place(
         .index_of(name)
         .filter(|_| entry.membership == Membership::Left)
     {
-        effects.extend(members::close_left(state, at));
+        members::close_left(state, at);
     }
     let is_leaving = state.is_leaving(name);
-    let opens_own =
-        state.opens_own_rooms || state.is_new_device || (is_asked_alone && name.starts_with('&'));
+    let opens_own = state.room_list.opens_own_rooms
+        || state.sign_in.is_new_device
+        || (is_asked_alone && name.starts_with('&'));
     let is_own = entry.membership == Membership::Member && opens_own;
     let known = state.index_of(name);
     // A folded reply leaves no count here, but its room is listed until it has rung.
@@ -379,7 +369,7 @@ fn failed(state: &mut State, room: Option<String>, code: Option<ErrorCode>, why:
                 state.flash_news(format!("the node does not count unread messages: {why}"));
             }
             refresh::origin_named(state, None);
-            state.lists_rooms = true;
+            state.room_list.is_stale = true;
             request_the_rest(state);
         }
     }

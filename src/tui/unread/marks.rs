@@ -28,7 +28,7 @@ pub fn mark_unread(state: &mut State, id: MessageId) -> Outcome {
     room.first_unread = room.timeline.position(&id).cloned();
     state.show_flash("marked as unread, until you come back to this room");
     selection::leave(state);
-    Ok(Vec::new())
+    Ok(())
 }
 
 /// Marks the room at this index as read, or all rooms.
@@ -46,7 +46,7 @@ pub fn mark_read(state: &mut State, only: Option<usize>) -> Outcome {
         clear(state, at);
     }
     state.show_flash(format!("{title} is marked as read"));
-    Ok(Vec::new())
+    Ok(())
 }
 
 fn clear(state: &mut State, at: usize) {

@@ -7,7 +7,6 @@ use chat_protocol::{ServerFrame, request};
 
 use super::follow_ups;
 use crate::dialogs::thread_list;
-use crate::model::event::Effect;
 use crate::model::state::State;
 use crate::personal::preferences;
 use crate::text::sanitize::sanitize_text;
@@ -41,7 +40,7 @@ pub(super) fn request(state: &mut State) {
 }
 
 /// Handles a frame that answers no request.
-pub(super) fn notice(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
+pub(super) fn notice(state: &mut State, frame: ServerFrame) {
     match frame {
         ServerFrame::ThreadCalled {
             thread,
@@ -49,16 +48,15 @@ pub(super) fn notice(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
             state: told,
         } => {
             following::changed(state, told.as_deref());
-            return following::notify_of_reply(state, &thread, &message);
+            following::notify_of_reply(state, &thread, &message);
         }
         ServerFrame::ThreadsChanged { state: told } => following::changed(state, told.as_deref()),
         ServerFrame::Groups { groups, .. } => state.attention.groups = groups,
         ServerFrame::Uncalled { room, words, .. } => show_uncalled(state, &room, &words),
-        ServerFrame::UrgentMessages { messages, .. } => return alerts::apply(state, messages),
-        ServerFrame::Preferences(new) => return preferences::apply(state, new),
+        ServerFrame::UrgentMessages { messages, .. } => alerts::apply(state, messages),
+        ServerFrame::Preferences(new) => preferences::apply(state, new),
         _ => {}
     }
-    Vec::new()
 }
 
 /// Tells the author which mentions have notified nobody: below the message, or else on the bottom line.

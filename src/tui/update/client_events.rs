@@ -10,7 +10,6 @@ use chat_protocol::{FIRST_ROOM, RoomRef, UserName, VersionVector};
 
 use super::{incoming, node_frames};
 use crate::dialogs::{former_user, password_prompt};
-use crate::model::event::Effect;
 use crate::model::room::Membership;
 use crate::model::state::{ConnectionState, Me, Overlay, State};
 use crate::model::timeline::HistoryEdge;
@@ -24,34 +23,36 @@ use crate::unread::counts;
 use crate::writing::{changes, outbox, sending};
 use crate::{commands, monitor};
 
-pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
+pub fn handle(state: &mut State, event: ClientEvent) {
     sync::observe(state, &event);
     if state.is_for_left_room(&event) {
-        return Vec::new();
+        return;
     }
     match event {
         ClientEvent::Connecting { node, attempt } => {
-            state.server_notice = None;
-            state.link = ConnectionState::Connecting {
+            state.connection.server_notice = None;
+            state.connection.status = ConnectionState::Connecting {
                 address: node,
                 attempt,
             };
         }
         ClientEvent::Online { session, address } => {
             state.shell.address = address;
-            return connected(state, *session);
+            connected(state, *session);
         }
-        ClientEvent::NameRefused { name, error } => return name_refused(state, &name, error),
+        ClientEvent::NameRefused { name, error } => name_refused(state, &name, error),
         ClientEvent::Offline { reason, retry_in } => {
             monitor::attempt_failed(state, retry_in);
             if !retry_in.is_zero() {
                 other_server::round_ended(state);
             }
             let retry_at = state.now + retry_in;
-            let reason = match &state.link {
+            let reason = match &state.connection.status {
                 // If the client has never been connected, the user may have mistyped the address, so the message shows
                 // the address.
-                ConnectionState::Connecting { address, .. } if state.last_node.is_none() => {
+                ConnectionState::Connecting { address, .. }
+                    if state.connection.last_node.is_none() =>
+                {
                     format!("{reason} ({address})")
                 }
                 _ => reason,
@@ -61,42 +62,43 @@ pub fn handle(state: &mut State, event: ClientEvent) -> Vec<Effect> {
         // The status line has no room for the sentence, and would soon show the failure at the next address.
         ClientEvent::TooOld { reason } => state.flash_news(reason),
         ClientEvent::Closed { reason } => disconnected(state, ConnectionState::Closed { reason }),
-        ClientEvent::Frame(response) => return node_frames::handle(state, *response),
-        ClientEvent::Token(uid, verdict) => return other_server::judged(state, &uid, verdict),
+        ClientEvent::Frame(response) => node_frames::handle(state, *response),
+        ClientEvent::Token(uid, verdict) => other_server::judged(state, &uid, verdict),
         ClientEvent::CaughtUp { room } => {
             if let Some(room) = state.find(&room.to_string()) {
                 room.caught_up = true;
                 room.holes = false;
             }
         }
-        ClientEvent::Sent(sent) => return sending::sent(state, sent),
-        ClientEvent::Done { nonce, place } => return changes::acknowledged(state, &nonce, place),
+        ClientEvent::Sent(sent) => sending::sent(state, sent),
+        ClientEvent::Done { nonce, place } => changes::acknowledged(state, &nonce, place),
         // The network client retries the message or change automatically. A rate limit ends soon, so tell the user only
         // about other errors.
         ClientEvent::PutOff { error, .. } if error.code != ErrorCode::RateLimited => {
             state.flash_news(format!("not stored yet: {}", error.message));
         }
-        ClientEvent::Failed { nonce, error } => return sending::failed(state, &nonce, error),
-        ClientEvent::JoinRefused { room, error } => return join_refused(state, &room, error),
+        ClientEvent::Failed { nonce, error } => sending::failed(state, &nonce, error),
+        ClientEvent::JoinRefused { room, error } => join_refused(state, &room, error),
         ClientEvent::Unanswered { re } => {
             if let Some(pending) = state.take_pending(Some(&Re::Number(re))) {
-                return node_frames::answer(state, pending, None);
+                node_frames::answer(state, pending, None);
             }
         }
         _ => {}
     }
-    Vec::new()
 }
 
-fn connected(state: &mut State, session: Session) -> Vec<Effect> {
+fn connected(state: &mut State, session: Session) {
     let first = state.me.is_none();
     state.offline.passed_rooms.clear();
 
-    state.link = ConnectionState::Online {
+    state.connection.status = ConnectionState::Online {
         node: session.node.clone(),
         round_trip: None,
     };
-    let former = former_user::session_opened(state, &session);
+    // After a guest has signed in with a code, this asks to move their direct conversations to the new account. That
+    // request goes first, so that the answers to the later ones include these conversations.
+    former_user::session_opened(state, &session);
     let away = state.me.as_ref().is_some_and(|me| me.away);
     let renamed = state.me.as_ref().is_some_and(|me| me.name != session.user);
     let is_other_user = state.me.as_ref().is_some_and(|me| me.uid != session.uid);
@@ -115,10 +117,11 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
     notify::update_own_words(state);
 
     let another = state
+        .connection
         .last_node
         .as_ref()
         .is_some_and(|before| *before != session.node);
-    if state.last_node.is_some() {
+    if state.connection.last_node.is_some() {
         refresh::session_resumed(state, another || is_other_user);
     }
     announce_session(state, &session, first);
@@ -126,14 +129,14 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
         state.flash_news(format!("you are {} now", session.user));
     }
 
-    state.node_key = session.node_key;
+    state.connection.node_key = session.node_key;
     state.rank = session.rank;
-    state.ticket = None;
+    state.sign_in.ticket = None;
     state.account.factor = Default::default();
     if matches!(state.overlay, Overlay::Name { .. } | Overlay::Password(_)) {
         state.overlay = Overlay::None;
     }
-    state.pinged = None;
+    state.connection.last_ping_at = None;
     // The answer to each `join` says it again.
     for room in &mut state.rooms {
         room.is_archived = false;
@@ -142,13 +145,9 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
     // client can repeat them. A room's requests are cleared later, when the client has rejoined that room.
     let direct = state.rooms.iter_mut().filter(|room| room.is_direct());
     direct.for_each(incoming::clear_page_requests);
-    // If the user was a guest and has just signed in with a code, `former` holds a request to move the guest account's
-    // direct conversations to the new account. Send it first, so that the responses to the later requests include these
-    // conversations.
-    let mut effects = former;
     if first {
-        effects.extend(outbox::send_all(state));
-        effects.extend(look_up_code_at_start(state));
+        outbox::send_all(state);
+        look_up_code_at_start(state);
     }
     // Send the read markers before the request for the unread counts, which the node computes from them.
     read_marker::resend_markers(state, another);
@@ -158,7 +157,7 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
         membership::retry_refused(state);
     }
     for room in &session.rooms {
-        effects.extend(membership::enter(state, room));
+        membership::enter(state, room);
     }
     if let Some(at) = session
         .rooms
@@ -168,19 +167,18 @@ fn connected(state: &mut State, session: Session) -> Vec<Effect> {
         navigation::show_room(state, at);
     }
     if away {
-        effects.extend(commands::settings::set_away(state, true).unwrap_or_default());
+        let _ = commands::settings::set_away(state, true);
     }
-    effects
 }
 
 /// Says where the client is connected. Afterwards, the bottom line shows only a dot for a good connection.
 fn announce_session(state: &mut State, session: &Session, is_first: bool) {
     let node = &session.node;
-    let text = match state.last_node.replace(node.clone()) {
+    let text = match state.connection.last_node.replace(node.clone()) {
         Some(before) if before != *node => format!("moved from {before} to {node}"),
         Some(_) => format!("connected to {node} again"),
         None if state.monitor.open => return,
-        None if is_first && state.is_new_device && session.guest => {
+        None if is_first && state.sign_in.is_new_device && session.guest => {
             format!("connected to {node} as a guest; /signin NAME if you have an account")
         }
         None if state.flash.is_some() => return,
@@ -191,7 +189,7 @@ fn announce_session(state: &mut State, session: &Session, is_first: bool) {
 
 /// Clears the read markers and the loaded direct messages, because the new session belongs to another user.
 fn forget_previous_user(state: &mut State) {
-    state.is_new_device = true;
+    state.sign_in.is_new_device = true;
     state.close_thread();
     state.directory.groups.clear();
     (state.attention, state.personal) = Default::default();
@@ -206,7 +204,7 @@ fn forget_previous_user(state: &mut State) {
 }
 
 fn disconnected(state: &mut State, link: ConnectionState) {
-    state.link = link;
+    state.connection.status = link;
     monitor::connection_lost(state);
     for room in &mut state.rooms {
         room.typing.clear();
@@ -218,36 +216,38 @@ fn disconnected(state: &mut State, link: ConnectionState) {
     }
 }
 
-fn name_refused(state: &mut State, name: &UserName, error: ErrorFrame) -> Vec<Effect> {
-    state.refused_name = Some(name.clone());
+fn name_refused(state: &mut State, name: &UserName, error: ErrorFrame) {
+    state.sign_in.refused_name = Some(name.clone());
     // Without an invitation, the name may be that of an account which has a full name already.
-    if state.ticket.is_none() {
+    if state.sign_in.ticket.is_none() {
         state.directory.typed_full_name = None;
     }
-    let effects = if error.code == ErrorCode::Forbidden && state.me.is_some() {
+    if error.code == ErrorCode::Forbidden && state.me.is_some() {
         // An administrator has removed the user from the chat, so drop the messages of private rooms.
-        private_rooms::forget_all(state)
-    } else {
-        Vec::new()
-    };
+        private_rooms::forget_all(state);
+    }
     // The node has refused the saved sign-in. If the user has started the program with a sign-in code or link, try that
     // instead.
-    if let Some(ticket) = state.code_at_start.take() {
-        return password_prompt::use_code(state, ticket.as_str(), name.clone());
+    if let Some(ticket) = state.sign_in.code_at_start.take() {
+        password_prompt::use_code(state, ticket.as_str(), name.clone());
+        return;
     }
     let has_prompt = password_prompt::ask_after_refusal(state, name, &error);
-    if state.ticket.is_none() {
+    if state.sign_in.ticket.is_none() {
         former_user::stay(state);
     }
     if has_prompt {
-        state.link = ConnectionState::NeedsName;
-        return effects;
+        state.connection.status = ConnectionState::NeedsName;
+        return;
     }
     let is_own_guest_name = state
         .me
         .as_ref()
         .is_some_and(|me| !me.member && me.name == name.as_str());
-    let why = if error.code == ErrorCode::NameTaken && state.ticket.is_some() && is_own_guest_name {
+    let why = if error.code == ErrorCode::NameTaken
+        && state.sign_in.ticket.is_some()
+        && is_own_guest_name
+    {
         format!(
             "An invitation makes a new account, which needs another name than your guest account {name}. To keep that name, start again and type /password."
         )
@@ -257,21 +257,20 @@ fn name_refused(state: &mut State, name: &UserName, error: ErrorFrame) -> Vec<Ef
     let suggested = error.suggestion.as_deref().map(UserName::parse);
     let name = suggested.and_then(Result::ok).unwrap_or(name.clone());
     state.ask_name(name.as_str(), why);
-    state.link = ConnectionState::NeedsName;
-    effects
+    state.connection.status = ConnectionState::NeedsName;
 }
 
 /// Handles the node's refusal to let the user into a room. Closes the refused room, and shows the reason in the
 /// previously shown room. If the refused room has messages or unsent text, it stays open and shows the reason itself.
-fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) -> Vec<Effect> {
+fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) {
     let now = state.now;
     let Some(at) = state.index_of(&room.to_string()) else {
-        return Vec::new();
+        return;
     };
     let is_full = places::is_session_full(state, &error);
     if is_full && at != state.active {
         places::give_up(state, at);
-        return Vec::new();
+        return;
     }
     // Only an external member lacks an open room. The counts of unread messages open their rooms instead.
     if matches!(room, RoomRef::Room(_))
@@ -280,14 +279,16 @@ fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) -> Vec<Eff
         && membership::check_closable(state, at).is_ok()
     {
         if !state.rooms[at].fresh {
-            return private_rooms::expelled(state, &room.to_string(), None);
+            private_rooms::expelled(state, &room.to_string(), None);
+            return;
         }
         if room.to_string() != FIRST_ROOM {
             state.flash_news(format!("you are not in #{room}"));
         }
-        state.opens_own_rooms = true;
+        state.room_list.opens_own_rooms = true;
         membership::close(state, at, None);
-        return vec![state.save_rooms()];
+        state.save_rooms();
+        return;
     }
     let refused = &mut state.rooms[at];
     refused.membership = Membership::Refused;
@@ -300,12 +301,12 @@ fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) -> Vec<Eff
         || membership::check_closable(state, at).is_err()
     {
         state.rooms[at].timeline.add_note(now, text, true);
-        return Vec::new();
+        return;
     }
     let was_chosen = at == state.active && state.rooms[at].wants_membership;
     let back = state.shown_before.clone();
     membership::close(state, at, back.as_deref());
-    let effects = vec![state.save_rooms()];
+    state.save_rooms();
     if was_chosen {
         let meant = unknown_room::did_you_mean(state, &room.to_string());
         Departure::begin(state, &format!("/join {room}")).fail(
@@ -316,13 +317,12 @@ fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) -> Vec<Eff
     } else if let Some(shown) = state.room_mut() {
         shown.timeline.add_note(now, text, true);
     }
-    effects
 }
 
 /// If a one-time code was passed to the program at startup, asks the node what the code is for.
-fn look_up_code_at_start(state: &mut State) -> Vec<Effect> {
-    let Some(ticket) = state.code_at_start.take() else {
-        return Vec::new();
+fn look_up_code_at_start(state: &mut State) {
+    let Some(ticket) = state.sign_in.code_at_start.take() else {
+        return;
     };
-    commands::run(state, &format!("code {}", ticket.as_str())).unwrap_or_default()
+    let _ = commands::run(state, &format!("code {}", ticket.as_str()));
 }

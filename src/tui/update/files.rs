@@ -3,19 +3,18 @@
 use crate::controls::completion;
 use crate::dialogs::card;
 use crate::files::{attaching, opening, reading, uploading};
-use crate::model::event::Effect;
 use crate::model::files::FileEvent;
 use crate::model::state::State;
 use crate::offline::pinned_files;
 use crate::personal::picture;
 use crate::writing::editor;
 
-pub(super) fn handle(state: &mut State, event: FileEvent) -> Vec<Effect> {
+pub(super) fn handle(state: &mut State, event: FileEvent) {
     match event {
         FileEvent::Opened(trigger, files) => attaching::opened(state, trigger, files),
         FileEvent::Found(count) => attaching::paths_found(state, count),
         FileEvent::Completed(typed, paths) => completion::offer_paths(state, &typed, &paths),
-        FileEvent::Uploaded(id, result) => return uploading::uploaded(state, id, result),
+        FileEvent::Uploaded(id, result) => uploading::uploaded(state, id, result),
         FileEvent::LinksChecked(closed) => attaching::links_checked(state, closed),
         FileEvent::OwnPicture(jpeg) => picture::scaled(state, jpeg),
         FileEvent::Portrait(uid, preview) => card::picture_encoded(state, &uid, preview),
@@ -28,5 +27,4 @@ pub(super) fn handle(state: &mut State, event: FileEvent) -> Vec<Effect> {
         FileEvent::Edited(result) => editor::finish(state, result),
         FileEvent::Previewed(key, shape, result) => reading::previewed(state, key, shape, result),
     }
-    Vec::new()
 }

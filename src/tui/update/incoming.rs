@@ -7,7 +7,6 @@ use chat_protocol::{FIRST_ROOM, Ts};
 use super::responses;
 use crate::conversation::{self, OtherUser};
 use crate::dialogs::{answers, message_list};
-use crate::model::event::Effect;
 use crate::model::room::{JoinPlan, Membership, Refresh, TuiRoom};
 use crate::model::state::{RoomRequest, State};
 use crate::model::timeline::{HistoryEdge, InsertResult};
@@ -19,14 +18,14 @@ use crate::writing::{outbox, pins, sending};
 
 /// Handles the response to a join: the room's state with its newest messages, or the messages that this client has
 /// missed.
-pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
+pub(super) fn room_entered(state: &mut State, frame: RoomFrame) {
     // The user may have closed the room meanwhile. The response must not open it again.
     let Some(at) = state.index_of(&frame.room) else {
-        return Vec::new();
+        return;
     };
     let room = &mut state.rooms[at];
     if room.join_plan == JoinPlan::OnDemand {
-        return Vec::new();
+        return;
     }
     room.membership = Membership::Joined;
     room.topic = frame.topic;
@@ -39,7 +38,6 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
     room.timeline.may_have_unread_replies |= untold;
     room.read.merge(&frame.read);
     room.holes = !room.fresh && frame.more;
-    let mut effects = Vec::new();
     let is_new = room.fresh && frame.created && !frame.private && frame.room != FIRST_ROOM;
     if std::mem::take(&mut room.fresh) {
         room.held = frame.since;
@@ -64,13 +62,12 @@ pub(super) fn room_entered(state: &mut State, frame: RoomFrame) -> Vec<Effect> {
         // After a history request has failed, the room sends no further ones on the same connection. This is a new
         // connection, so allow them again.
         clear_page_requests(room);
-        effects = add_missed(state, at, frame.messages, &frame.updates);
+        add_missed(state, at, frame.messages, &frame.updates);
     }
     if untold {
         read_marker::send_marker(state, at);
     }
     room_members::request(state, &frame.room);
-    effects
 }
 
 pub(super) fn clear_page_requests(room: &mut TuiRoom) {
@@ -101,32 +98,26 @@ fn add_first(state: &mut State, at: usize, messages: Vec<Message>) {
     state.rooms[at].timeline.trim(None);
 }
 
-fn add_missed(
-    state: &mut State,
-    at: usize,
-    messages: Vec<Message>,
-    updates: &[MessageUpdate],
-) -> Vec<Effect> {
-    let mut effects = Vec::new();
+fn add_missed(state: &mut State, at: usize, messages: Vec<Message>, updates: &[MessageUpdate]) {
     for message in messages {
-        effects.extend(receive(state, at, message, true));
+        receive(state, at, message, true);
     }
     for update in updates {
         apply_update(state, at, update);
     }
-    effects
 }
 
-pub(super) fn new_message(state: &mut State, message: Message) -> Vec<Effect> {
+pub(super) fn new_message(state: &mut State, message: Message) {
     let direct = message.room.starts_with('@');
-    let closed = state.closed_conversations.get(&message.room);
+    let closed = state.room_list.closed_conversations.get(&message.room);
     let is_new = closed.is_none_or(|newest| message.ts > *newest);
     let other = conversation::author(state, &message);
     // Any message from the other person reopens a closed conversation, even an old message, which may have been
     // delayed. The user's own message reopens it only if it is newer than the messages that were there at the closing,
     // because the node's echo of an earlier message may arrive late.
-    let opens =
-        direct && (is_new || other.is_some()) && !state.ignored.hides(&message.uid, &message.from);
+    let opens = direct
+        && (is_new || other.is_some())
+        && !state.filters.ignored.hides(&message.uid, &message.from);
     let at = match other {
         // This is the user's own message. If it arrives before its acknowledgement, the client may not know the node's
         // label for the conversation. So find the conversation by the nonce.
@@ -138,13 +129,13 @@ pub(super) fn new_message(state: &mut State, message: Message) -> Vec<Effect> {
         .or_else(|| conversation::resolve(state, &message.room, other.as_ref()))
         .or_else(|| opens.then(|| conversation::open(state, &message.room, other.as_ref())))
     else {
-        return Vec::new();
+        return;
     };
-    receive(state, at, message, false)
+    receive(state, at, message, false);
 }
 
 /// Adds a live or a missed message, and notifies the user of it if they want that.
-fn receive(state: &mut State, at: usize, message: Message, missed: bool) -> Vec<Effect> {
+fn receive(state: &mut State, at: usize, message: Message, missed: bool) {
     let origin = message.origin.clone();
     let seq = message.seq;
     let is_wanted = attention::is_wanted(state, at, &message, !missed);
@@ -159,18 +150,18 @@ fn receive(state: &mut State, at: usize, message: Message, missed: bool) -> Vec<
     // The node also sends old messages that have changed, with their original `seq`. That is harmless here, because
     // `mark_received` ignores numbers below the highest one so far.
     state.rooms[at].mark_received(&origin, seq);
-    match copy {
-        Some(message) if rings && !attention::has_rung(state, at, &message) => {
-            attention::ring(state, at, &message)
-        }
-        Some(_) | None => Vec::new(),
+    if let Some(message) = copy
+        && rings
+        && !attention::has_rung(state, at, &message)
+    {
+        attention::ring(state, at, &message);
     }
 }
 
 fn is_news(state: &State, at: usize, message: &Message) -> bool {
     !message.deleted
         && !state.is_me(&message.uid)
-        && !state.ignored.hides(&message.uid, &message.from)
+        && !state.filters.ignored.hides(&message.uid, &message.from)
         && !state.rooms[at].has_read(message)
 }
 
@@ -180,7 +171,7 @@ fn add_message(state: &mut State, at: usize, message: Message, missed: bool) -> 
     let reading = visibility::is_reading(state, at);
     let is_mention = is_for_me(state, at, &message, !missed);
     let is_folded = state.is_left_to_thread(&state.rooms[at], &message, !missed);
-    let ignored = state.ignored.hides(&message.uid, &message.from);
+    let ignored = state.filters.ignored.hides(&message.uid, &message.from);
     if mine {
         outbox::remove(state, &message.nonce);
     }
@@ -269,18 +260,14 @@ fn apply_update(state: &mut State, at: usize, update: &MessageUpdate) {
 
 /// Applies a page of history. If its `since` field is set, the page holds messages that the client has missed. Any
 /// other page is the response to a request.
-pub(super) fn history_page(
-    state: &mut State,
-    page: History,
-    asked: Option<(&str, RoomRequest)>,
-) -> Vec<Effect> {
+pub(super) fn history_page(state: &mut State, page: History, asked: Option<(&str, RoomRequest)>) {
     let Some(at) = room_of_page(state, asked.as_ref().map(|asked| asked.0), &page) else {
-        return Vec::new();
+        return;
     };
     match (&page.since, asked) {
         (Some(since), _) => {
             state.rooms[at].held.take_answer(since);
-            add_missed(state, at, page.messages, &page.updates)
+            add_missed(state, at, page.messages, &page.updates);
         }
         (None, Some((_, about))) => {
             summaries::mark_due(
@@ -289,9 +276,8 @@ pub(super) fn history_page(
                 page.messages.iter().map(|message| message.id.clone()),
             );
             responses::history_page(state, at, about, page);
-            Vec::new()
         }
-        (None, _) => Vec::new(),
+        (None, _) => {}
     }
 }
 
@@ -318,7 +304,7 @@ fn room_of_page(state: &mut State, asked: Option<&str>, page: &History) -> Optio
         let name = page.room.strip_prefix('@').unwrap_or_default();
         let is_anothers = is_missed
             && conversation::find_by_label(state, &page.room).is_some()
-            && !state.ignored.contains(name);
+            && !state.filters.ignored.contains(name);
         is_anothers.then(|| conversation::open(state, &page.room, other.as_ref()))
     })
 }

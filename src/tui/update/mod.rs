@@ -67,7 +67,8 @@ const STATUS_END: Duration = Duration::from_secs(2);
 /// Changed drafts are saved after this time, so that they survive a crash.
 const SAVE_DRAFTS_AFTER: Duration = Duration::from_secs(2);
 
-/// Handles an event: changes the state, and returns the effects for the caller to run, such as requests to the node.
+/// Handles an event: changes the state, and returns the effects that the handlers have added to `state.effects`, for
+/// the caller to run.
 pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
     let is_frequent = is_frequent(&event);
     let is_input = matches!(
@@ -75,88 +76,76 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
         TuiEvent::Key(_) | TuiEvent::Paste(_) | TuiEvent::Mouse(_)
     );
     if is_input || matches!(event, TuiEvent::Focus(true)) {
-        state.has_slept = false;
-        state.awaits_key = false;
-        state.last_input_at = Some(state.now);
+        state.window.has_slept = false;
+        state.window.awaits_key = false;
+        state.window.last_input_at = Some(state.now);
     }
     if is_input {
         seen::confirm(state);
     }
-    let adds_alt = is_input && std::mem::take(&mut state.adds_alt);
+    let adds_alt = is_input && std::mem::take(&mut state.input.adds_alt);
     let covered_selection = state.has_dialog() && state.selection.is_some();
-    let mut effects = match event {
-        TuiEvent::Key(key) if key.kind == KeyEventKind::Release => Vec::new(),
+    match event {
+        TuiEvent::Key(key) if key.kind == KeyEventKind::Release => {}
         TuiEvent::Key(key) if is_alt_prefix(state, &key) => perform(state, Action::AltPrefix),
         // On a slow line, Esc and a slash arrive together, and look like Alt+/.
         TuiEvent::Key(key)
             if (key.code, key.modifiers) == (KeyCode::Char('/'), KeyModifiers::ALT)
                 && (state.has_dialog() || state.selection.is_some()) =>
         {
-            let mut effects = handle_key(state, &KeyCode::Esc.into());
-            effects.extend(handle_key(state, &key.code.into()));
-            effects
+            handle_key(state, &KeyCode::Esc.into());
+            handle_key(state, &key.code.into());
         }
         TuiEvent::Key(mut key) => {
             if adds_alt {
                 key.modifiers |= KeyModifiers::ALT;
             }
-            handle_key(state, &key)
+            handle_key(state, &key);
         }
         TuiEvent::Paste(text) => {
-            state.unsaved_input_since.get_or_insert(state.now);
+            state.drafts.unsaved_since.get_or_insert(state.now);
             typing::make_way(state, PanelInput::Paste(&text));
-            paste(state, &text)
+            paste(state, &text);
         }
         TuiEvent::Mouse(mouse) => {
             state.intent.removal = None;
-            mouse::handle_mouse(state, &mouse)
+            mouse::handle_mouse(state, &mouse);
         }
-        TuiEvent::Resize(columns, rows) => {
-            state.size = (columns, rows);
-            Vec::new()
-        }
+        TuiEvent::Resize(columns, rows) => state.window.size = (columns, rows),
         TuiEvent::Focus(on) => {
             read_marker::mark_before_hiding(state);
-            state.focused = on;
-            if !on && state.focus_reports == FocusReports::Unproven {
-                state.focus_reports = FocusReports::Proven;
+            state.window.has_focus = on;
+            if !on && state.window.focus_reports == FocusReports::Unproven {
+                state.window.focus_reports = FocusReports::Proven;
             }
-            state.focused_at = on.then_some(state.now);
-            Vec::new()
+            state.window.focused_at = on.then_some(state.now);
         }
         TuiEvent::Net(event) => client_events::handle(state, event),
-        TuiEvent::Copied { chars, arrives } => {
-            message_actions::copied(state, chars, arrives);
-            Vec::new()
-        }
-        TuiEvent::Zone(zone) => {
-            state.zone = zone;
-            Vec::new()
-        }
+        TuiEvent::Copied { chars, arrives } => message_actions::copied(state, chars, arrives),
+        TuiEvent::Zone(zone) => state.zone = zone,
         TuiEvent::Tick(now) => tick(state, now),
-    };
+    }
     if covered_selection && !state.has_dialog() {
         selection::leave_marked(state);
     }
-    follow_up(state, is_frequent, &mut effects);
-    effects
+    follow_up(state, is_frequent);
+    state.take_effects()
 }
 
-fn handle_key(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
-    state.unsaved_input_since.get_or_insert(state.now);
+fn handle_key(state: &mut State, key: &KeyEvent) {
+    state.drafts.unsaved_since.get_or_insert(state.now);
     let may_only_close =
         (state.has_dialog() || state.intent.removal.is_some()) && state.composer().is_empty();
-    if let Some(effects) = removing::answer(state, key) {
-        return effects;
+    if removing::answer(state, key) {
+        return;
     }
     typing::make_way(state, PanelInput::Key(key));
     before_key(state, key);
-    let effects = press(state, key);
+    press(state, key);
     // People close a panel with any letter, such as `q`. A slash replaces that letter, as it does a failed command.
     if may_only_close && typed(key).is_some_and(|c| c != '/') {
-        state.refused = Some(state.composer().text());
+        state.input.refused_line = Some(state.composer().text());
     }
-    effects
 }
 
 /// A list, or a selected message, may have another use for the key.
@@ -170,24 +159,24 @@ fn is_alt_prefix(state: &State, key: &KeyEvent) -> bool {
 
 /// Like [`update`], for the result of the runtime's work on a file.
 pub(crate) fn update_with_file_event(state: &mut State, event: FileEvent) -> Vec<Effect> {
-    let mut effects = files::handle(state, event);
-    follow_up(state, false, &mut effects);
-    effects
+    files::handle(state, event);
+    follow_up(state, false);
+    state.take_effects()
 }
 
 /// Does what any event can make due.
-fn follow_up(state: &mut State, is_frequent: bool, effects: &mut Vec<Effect>) {
-    effects.extend(switcher::accept_waiting(state));
-    effects.extend(places::join_due(state));
+fn follow_up(state: &mut State, is_frequent: bool) {
+    switcher::accept_waiting(state);
+    places::join_due(state);
     crate::rooms::room_states::close_archived(state);
     sync::follow_up(state);
     pinned_files::follow_up(state);
     showing::follow_up(state);
     replies::fold(state);
     links::follow_waiting(state);
-    effects.extend(back::follow_up(state));
-    effects.extend(pane::follow_up(state));
-    effects.extend(uploading::follow_up(state));
+    back::follow_up(state);
+    pane::follow_up(state);
+    uploading::follow_up(state);
     opening::follow_up(state);
     selection::keep_visible(state, is_frequent);
     pagination::prefetch(state);
@@ -205,10 +194,10 @@ fn follow_up(state: &mut State, is_frequent: bool, effects: &mut Vec<Effect>) {
     pins::request(state);
     quotes::request(state);
     monitor::update_subscription(state);
-    effects.extend(conversation::follow_up(state));
+    conversation::follow_up(state);
     state.number_rooms();
     attention_sync::request(state);
-    effects.extend(attention::title(state));
+    attention::update_title(state);
 }
 
 /// Returns whether the event is a clock tick or a new message. These events are so frequent that the client does not
@@ -223,31 +212,30 @@ fn is_frequent(event: &TuiEvent) -> bool {
     }
 }
 
-fn tick(state: &mut State, now: Ts) -> Vec<Effect> {
-    state.has_slept |= now.since(state.now) > ASLEEP;
+fn tick(state: &mut State, now: Ts) {
+    state.window.has_slept |= now.since(state.now) > ASLEEP;
     state.now = now;
     flash::tick(state);
     node_frames::show_sign_on_reminder(state);
     for room in &mut state.rooms {
         room.typing.retain(|_, (_, until)| now < *until);
     }
-    let mut effects = attention::catch_up(state);
-    let unsaved_since = state.unsaved_input_since;
+    attention::catch_up(state);
+    let unsaved_since = state.drafts.unsaved_since;
     if unsaved_since.is_some_and(|since| !since.is_within_last(SAVE_DRAFTS_AFTER, now)) {
-        state.unsaved_input_since = None;
-        effects.push(Effect::KeepDrafts(OnDisk::Later));
+        state.drafts.unsaved_since = None;
+        state.effects.push(Effect::KeepDrafts(OnDisk::Later));
     }
     // Only the monitor and `/whoami` show the round trip.
     let is_typing_command = unsaved_since.is_some() && state.composer().text().starts_with('/');
-    let ping_due = state.pinged.is_none_or(|pinged| {
+    let ping_due = state.connection.last_ping_at.is_none_or(|pinged| {
         (state.monitor.open || is_typing_command) && !pinged.is_within_last(PING_INTERVAL, now)
     });
     if state.is_online() && ping_due {
-        state.pinged = Some(now);
+        state.connection.last_ping_at = Some(now);
         let asking = state.ask_node(request::Ping {}).quietly();
         let _ = asking.then(move |state, _| responses::pong(state, now));
     }
-    effects
 }
 
 /// Runs before a key is handled. For a key that does not edit the composer: marks the shown room as read, because the
@@ -264,22 +252,22 @@ fn before_key(state: &mut State, key: &KeyEvent) {
     }
 }
 
-fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
+fn press(state: &mut State, key: &KeyEvent) {
     let action = state.keys.action(key);
-    let completed = state.completion.is_some();
+    let completed = state.input.completion.is_some();
     if !matches!(action, Some(Action::Complete | Action::CompleteBack)) {
-        state.completion = None;
+        state.input.completion = None;
     }
     if action != Some(Action::Attach) {
         state.files.pasted = None;
     }
-    let refused = std::mem::take(&mut state.refused);
+    let refused = std::mem::take(&mut state.input.refused_line);
     flash::key_pressed(state, is_writing(state, action));
     if action != Some(Action::Interrupt) {
-        state.interrupted = None;
+        state.input.interrupted_at = None;
     }
     if action != Some(Action::Send) {
-        state.to_confirm = None;
+        state.intent.to_confirm = None;
     }
     match &state.overlay {
         Overlay::Help { .. } => help::press(state, key),
@@ -288,7 +276,7 @@ fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
         Overlay::Name { .. } => press_in_name(state, key, action),
         Overlay::Password(_) => {
             let is_taken = state.keys.choice(key) == Some(ListAction::Take);
-            password_prompt::press(state, action, typed(key), is_taken)
+            password_prompt::press(state, action, typed(key), is_taken);
         }
         Overlay::Switcher(_) => switcher::press(state, key),
         Overlay::Search if action == Some(Action::Back) && state.keys.choice(key).is_none() => {
@@ -309,45 +297,37 @@ fn press(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
                 // The composer still holds a failed command. Typing a slash replaces it with a new command.
                 state.composer_mut().set_text("/");
                 state.intent.command = None;
-                Vec::new()
             }
             // A completed word already ends with a space, so ignore the space that the user types.
-            (None, Some(' ')) if completed => Vec::new(),
+            (None, Some(' ')) if completed => {}
             (None, Some(' '))
                 if refused
                     .as_ref()
                     .is_some_and(|line| line.chars().count() <= 2 && !line.ends_with(' ')) =>
             {
-                state.refused = refused.map(|letter| letter + " ");
+                state.input.refused_line = refused.map(|letter| letter + " ");
                 insert_text(state, " ");
-                Vec::new()
             }
-            (None, Some(c)) => {
-                insert_text(state, c.encode_utf8(&mut [0; 4]));
-                Vec::new()
-            }
-            (None, None) => Vec::new(),
+            (None, Some(c)) => insert_text(state, c.encode_utf8(&mut [0; 4])),
+            (None, None) => {}
         },
     }
 }
 
-fn press_in_monitor(state: &mut State, key: &KeyEvent) -> Vec<Effect> {
+fn press_in_monitor(state: &mut State, key: &KeyEvent) {
     if state.monitor.is_typing_filter && monitor::edit_filter(state, key, typed(key)) {
-        return Vec::new();
+        return;
     }
     match state.keys.pane_action(key) {
-        Some(Action::Pane(action)) => {
-            monitor::perform(state, action);
-            Vec::new()
-        }
-        Some(Action::Cancel) | None => Vec::new(),
+        Some(Action::Pane(action)) => monitor::perform(state, action),
+        Some(Action::Cancel) | None => {}
         Some(Action::Interrupt) => interrupt_twice(state),
         Some(action) => perform(state, action),
     }
 }
 
 /// Handles a key in the prompt for a user name.
-fn press_in_name(state: &mut State, key: &KeyEvent, action: Option<Action>) -> Vec<Effect> {
+fn press_in_name(state: &mut State, key: &KeyEvent, action: Option<Action>) {
     let is_taken = state.keys.choice(key) == Some(ListAction::Take);
     let Overlay::Name {
         input,
@@ -355,18 +335,18 @@ fn press_in_name(state: &mut State, key: &KeyEvent, action: Option<Action>) -> V
         ..
     } = &mut state.overlay
     else {
-        return Vec::new();
+        return;
     };
     if std::mem::take(is_suggestion) && typed(key).is_some() && action.is_none() {
         input.set_text("");
     }
     match (action, typed(key)) {
-        (Some(Action::Send), _) => return submit_name(state),
-        _ if is_taken => return submit_name(state),
+        (Some(Action::Send), _) => submit_name(state),
+        _ if is_taken => submit_name(state),
         (Some(Action::Interrupt | Action::Cancel), _) if state.offline.other_server.is_some() => {
-            return other_server::keep_waiting(state);
+            other_server::keep_waiting(state)
         }
-        (Some(Action::Interrupt | Action::Quit), _) => return vec![Effect::Quit],
+        (Some(Action::Interrupt | Action::Quit), _) => state.effects.push(Effect::Quit),
         (Some(action), _) => input.apply_single_line(action),
         // No name contains a slash, so a typed slash clears the input and begins a command.
         (None, Some('/')) if !input.text().starts_with('/') => input.set_text("/"),
@@ -375,7 +355,6 @@ fn press_in_name(state: &mut State, key: &KeyEvent, action: Option<Action>) -> V
         }
         (None, _) => {}
     }
-    Vec::new()
 }
 
 /// Returns whether the key edits the composer's text or moves the cursor in it.
@@ -384,45 +363,45 @@ fn is_writing(state: &State, action: Option<Action>) -> bool {
     writes && !state.has_dialog() && state.selection.is_none() && !state.monitor.open
 }
 
-fn press_at_lost_room(state: &mut State, action: Option<Action>) -> Vec<Effect> {
+fn press_at_lost_room(state: &mut State, action: Option<Action>) {
     let Overlay::LostRoom { typed, .. } = &mut state.overlay else {
-        return Vec::new();
+        return;
     };
     match action {
         Some(Action::Send) if *typed => *typed = false,
         Some(Action::Send | Action::Cancel | Action::Interrupt) => state.overlay = Overlay::None,
-        Some(Action::Quit) => return vec![Effect::Quit],
+        Some(Action::Quit) => state.effects.push(Effect::Quit),
         Some(_) => {}
         None => *typed = true,
     }
-    Vec::new()
 }
 
 /// Handles a key in the panel that shows a sign-in or invitation link. Every key closes the panel.
-fn press_at_link(state: &mut State, action: Option<Action>) -> Vec<Effect> {
+fn press_at_link(state: &mut State, action: Option<Action>) {
     match (std::mem::take(&mut state.overlay), action) {
-        (Overlay::Link(link), Some(Action::Send)) => vec![Effect::Copy(link.url)],
-        (_, Some(Action::Quit)) => vec![Effect::Quit],
-        _ => Vec::new(),
+        (Overlay::Link(link), Some(Action::Send)) => state.effects.push(Effect::Copy(link.url)),
+        (_, Some(Action::Quit)) => state.effects.push(Effect::Quit),
+        _ => {}
     }
 }
 
 /// Submits the typed user name. Instead of a name, the user may have typed a line like `/code K7QF2M4Z` to sign in with
 /// a one-time code.
-fn submit_name(state: &mut State) -> Vec<Effect> {
+fn submit_name(state: &mut State) {
     let Overlay::Name { input, .. } = &state.overlay else {
-        return Vec::new();
+        return;
     };
     let text = input.text();
     let code = TicketCode::typed_as_name(&text);
     let code = code.as_ref().map(TicketCode::as_str);
     if let Some(code) = password_prompt::typed_code(&text).or(code) {
-        let name = state.refused_name.clone();
+        let name = state.sign_in.refused_name.clone();
         let name = name.unwrap_or_else(|| UserName::parse("guest").expect("a valid name"));
-        return password_prompt::use_code(state, code, name);
+        password_prompt::use_code(state, code, name);
+        return;
     }
     let text = crate::people::team::accept_full_name(state, &text).unwrap_or(text);
-    if let Some(ticket) = state.ticket.clone()
+    if let Some(ticket) = state.sign_in.ticket.clone()
         && let Ok(name) = UserName::parse(text.trim())
     {
         state.overlay = Overlay::None;
@@ -431,7 +410,7 @@ fn submit_name(state: &mut State) -> Vec<Effect> {
             name,
             password: None,
         }]);
-        return Vec::new();
+        return;
     }
     // In the composer, `/nick NAME` and `/signin NAME` choose a name, so people type them into the name prompt too.
     let name = text.trim();
@@ -443,14 +422,12 @@ fn submit_name(state: &mut State) -> Vec<Effect> {
         Ok(name) => {
             state.overlay = Overlay::None;
             state.tell_client([Command::Name(name)]);
-            Vec::new()
         }
         Err(refusal) => {
             if let Overlay::Name { why, .. } = &mut state.overlay {
                 *why = refusal.message;
             }
             propose_name(state, name.trim());
-            Vec::new()
         }
     }
 }
@@ -464,7 +441,7 @@ fn propose_name(state: &mut State, typed: &str) {
     let why = why.replacen("names", "Names", 1);
     state.ask_name(proposal.as_str(), why);
     // Without an invitation, the name may be that of an account which has a full name already.
-    let full_name = UserName::full_name_in(typed).filter(|_| state.ticket.is_some());
+    let full_name = UserName::full_name_in(typed).filter(|_| state.sign_in.ticket.is_some());
     state.directory.typed_full_name = full_name.map(|full_name| (proposal, full_name));
 }
 
@@ -474,16 +451,16 @@ fn insert_text(state: &mut State, text: &str) {
         return;
     }
     state.composer_mut().insert(text);
-    state.sent_lines.stop_browsing();
+    state.input.sent_lines.stop_browsing();
     sending::send_typing(state);
 }
 
-fn paste(state: &mut State, text: &str) -> Vec<Effect> {
+fn paste(state: &mut State, text: &str) {
     reader::stop_seeking(state);
-    state.completion = None;
-    state.to_confirm = None;
+    state.input.completion = None;
+    state.intent.to_confirm = None;
     flash::key_pressed(state, true);
-    if state.refused.take() == Some(state.composer().text())
+    if state.input.refused_line.take() == Some(state.composer().text())
         && !state.has_dialog()
         && commands::named_in(text).is_some()
     {
@@ -507,31 +484,22 @@ fn paste(state: &mut State, text: &str) -> Vec<Effect> {
                 let room = NAME_CHARS_MAX.saturating_sub(input.chars());
                 input.insert(&line.chars().take(room).collect::<String>());
             }
-            Vec::new()
         }
-        Overlay::Password(prompt) => {
-            prompt.insert(text);
-            Vec::new()
-        }
+        Overlay::Password(prompt) => prompt.insert(text),
         Overlay::Switcher(_) => switcher::insert_text(state, text),
         Overlay::Search => {
             state.search.list.insert(text);
-            Vec::new()
         }
         Overlay::Reactions(_) => reaction_picker::paste(state, text),
-        Overlay::LostRoom { typed, .. } => {
-            *typed = true;
-            Vec::new()
-        }
-        Overlay::Help { .. } | Overlay::Link(_) => Vec::new(),
+        Overlay::LostRoom { typed, .. } => *typed = true,
+        Overlay::Help { .. } | Overlay::Link(_) => {}
         Overlay::None if state.panel.is_some() => panel::handle(state, PanelInput::Paste(text)),
-        Overlay::None if state.monitor.open => Vec::new(),
+        Overlay::None if state.monitor.open => {}
         Overlay::None => {
             selection::leave(state);
             let fits = state.composer().has_room_for(text);
             insert_text(state, text);
             attaching::offer_paste(state, text, fits);
-            Vec::new()
         }
     }
 }
@@ -549,5 +517,5 @@ pub fn changes_with_time(state: &State) -> bool {
         || state.monitor.open
         || writers
         || state.offline.is_shown
-        || matches!(state.link, ConnectionState::Offline { .. })
+        || matches!(state.connection.status, ConnectionState::Offline { .. })
 }

@@ -8,7 +8,6 @@ use ratatui::layout::{Position as Cell, Rect};
 
 use crate::controls::{panel, switcher};
 use crate::dialogs::{message_list, reaction_picker, search, thread_list};
-use crate::model::event::Effect;
 use crate::model::panel::PanelInput;
 use crate::model::room::TuiRoom;
 use crate::model::selection::MessageTarget;
@@ -29,17 +28,20 @@ const WHEEL_ROWS: isize = 3;
 /// the window.
 const FOCUS_CLICK: Duration = Duration::from_millis(300);
 
-pub(super) fn handle_mouse(state: &mut State, mouse: &MouseEvent) -> Vec<Effect> {
+pub(super) fn handle_mouse(state: &mut State, mouse: &MouseEvent) {
     let up = match mouse.kind {
         MouseEventKind::ScrollUp => true,
         MouseEventKind::ScrollDown => false,
-        MouseEventKind::Down(MouseButton::Left) => return handle_click(state, mouse),
+        MouseEventKind::Down(MouseButton::Left) => {
+            handle_click(state, mouse);
+            return;
+        }
         MouseEventKind::Down(_)
         | MouseEventKind::Up(_)
         | MouseEventKind::Drag(_)
         | MouseEventKind::Moved
         | MouseEventKind::ScrollLeft
-        | MouseEventKind::ScrollRight => return Vec::new(),
+        | MouseEventKind::ScrollRight => return,
     };
     let last_of_help = match state.overlay {
         Overlay::Help { .. } => help::last_row(state),
@@ -62,57 +64,55 @@ pub(super) fn handle_mouse(state: &mut State, mouse: &MouseEvent) -> Vec<Effect>
         ) => {}
         (Overlay::Search, up) => search::go(state, if up { -1 } else { 1 }),
         (Overlay::Switcher(switcher), _) => {
-            let in_sight = switcher::in_sight(state.size);
+            let in_sight = switcher::in_sight(state.window.size);
             switcher.list.move_by(if up { -1 } else { 1 }, in_sight);
         }
         (Overlay::Reactions(_), _) => reaction_picker::go(state, if up { -1 } else { 1 }),
         (Overlay::None, _) if state.panel.is_some() => {
-            return panel::handle(state, PanelInput::Wheel(if up { -1 } else { 1 }));
+            panel::handle(state, PanelInput::Wheel(if up { -1 } else { 1 }));
+            return;
         }
         (Overlay::None, _) if state.monitor.open => {
             monitor::move_by(state, if up { -1 } else { 1 })
         }
         (Overlay::None, _) if is_beside_thread => {
             reader::scroll_beside_thread(state, if up { -WHEEL_ROWS } else { WHEEL_ROWS });
-            return Vec::new();
+            return;
         }
         (Overlay::None, true) => reader::scroll(state, -WHEEL_ROWS),
         (Overlay::None, false) => reader::scroll(state, WHEEL_ROWS),
     }
     selection::follow(state);
-    Vec::new()
 }
 
 /// Handles a click: shows the clicked room, repeats the clicked reaction, or marks the clicked message.
-fn handle_click(state: &mut State, mouse: &MouseEvent) -> Vec<Effect> {
+fn handle_click(state: &mut State, mouse: &MouseEvent) {
     let at = Cell::new(mouse.column, mouse.row);
     flash::key_pressed(state, false);
     reader::stop_seeking(state);
     read_marker::mark_before_hiding(state);
-    let effects = click_target(state, mouse, at);
+    click_target(state, mouse, at);
     // Wherever the user has clicked, typing writes text afterwards.
     selection::leave_marked(state);
-    effects
 }
 
-fn click_target(state: &mut State, mouse: &MouseEvent, at: Cell) -> Vec<Effect> {
+fn click_target(state: &mut State, mouse: &MouseEvent, at: Cell) {
     match &state.overlay {
-        Overlay::Switcher(_) => return switcher::click(state, at),
-        Overlay::Search => return search::click(state, at),
-        Overlay::Reactions(_) => return reaction_picker::click(state, at),
+        Overlay::Switcher(_) => switcher::click(state, at),
+        Overlay::Search => search::click(state, at),
+        Overlay::Reactions(_) => reaction_picker::click(state, at),
         Overlay::Help { .. }
         | Overlay::LostRoom { .. }
         | Overlay::Link(_)
         | Overlay::Name { .. }
-        | Overlay::Password(_) => {
-            return Vec::new();
-        }
-        Overlay::None if state.panel.is_some() => {
-            return panel::handle(state, PanelInput::Click(at));
-        }
-        Overlay::None if state.monitor.open => return Vec::new(),
-        Overlay::None => {}
+        | Overlay::Password(_) => {}
+        Overlay::None if state.panel.is_some() => panel::handle(state, PanelInput::Click(at)),
+        Overlay::None if state.monitor.open => {}
+        Overlay::None => click_without_dialog(state, mouse, at),
     }
+}
+
+fn click_without_dialog(state: &mut State, mouse: &MouseEvent, at: Cell) {
     let parts = screen::screen_regions(state);
     if parts.rooms.contains(at) {
         let row = usize::from(mouse.row - parts.rooms.y);
@@ -124,19 +124,21 @@ fn click_target(state: &mut State, mouse: &MouseEvent, at: Cell) -> Vec<Effect> 
             Some(ListRow::Heading(section)) => list::toggle_section(state, *section),
             None => {}
         }
-        return Vec::new();
+        return;
     }
     let waiting = state.awaiting_me().next().cloned();
     if let Some(urgent) = waiting.filter(|_| screen::urgent_line(&parts).contains(at)) {
-        return links::go_to(state, &urgent.room, &urgent.id);
+        links::go_to(state, &urgent.room, &urgent.id);
+        return;
     }
     if view::thread_count_area(state, parts.topic).contains(at) {
         let outcome = thread_list::open(state);
-        return state.flash_if_failed(outcome);
+        state.flash_if_failed(outcome);
+        return;
     }
     if let Some(room) = view::room_tab_at(state, parts.status, at) {
         navigation::show_room(state, room);
-        return Vec::new();
+        return;
     }
     if parts.topic.contains(at)
         && state
@@ -144,15 +146,18 @@ fn click_target(state: &mut State, mouse: &MouseEvent, at: Cell) -> Vec<Effect> 
             .is_some_and(|room| !room.details.pins.is_empty())
     {
         let outcome = message_list::open_pins(state);
-        return state.flash_if_failed(outcome);
+        state.flash_if_failed(outcome);
+        return;
     }
     let comes_back = state
+        .window
         .focused_at
         .is_some_and(|since| since.is_within_last(FOCUS_CLICK, state.now));
     if let Some(area) =
         screen::room_beside_thread(state).filter(|area| area.contains(at) && !comes_back)
     {
-        return click_beside_thread(state, area, at);
+        click_beside_thread(state, area, at);
+        return;
     }
     if parts.messages.contains(at) && !comes_back {
         let row = usize::from(mouse.row - parts.messages.y);
@@ -160,18 +165,20 @@ fn click_target(state: &mut State, mouse: &MouseEvent, at: Cell) -> Vec<Effect> 
         let reaction = screen::timeline_view(state).and_then(|view| view.reaction_at(row, column));
         if let Some((id, emoji)) = reaction {
             let outcome = sending::react(state, id, emoji);
-            return state.flash_if_failed(outcome);
+            state.flash_if_failed(outcome);
+            return;
         }
         let Some(root) = thread_at(state.room(), &selection::rows(state), row) else {
             selection::click(state, row);
-            return Vec::new();
+            return;
         };
         let outcome = pane::open(state, root);
-        return state.flash_if_failed(outcome);
+        state.flash_if_failed(outcome);
+        return;
     }
     if parts.composer.contains(at) {
         selection::leave(state);
-        return Vec::new();
+        return;
     }
     if parts.notice.contains(at)
         && state
@@ -180,18 +187,17 @@ fn click_target(state: &mut State, mouse: &MouseEvent, at: Cell) -> Vec<Effect> 
     {
         reader::to_newest(state);
     }
-    Vec::new()
 }
 
 /// Goes from the open thread to its room, or to the other thread that was clicked there.
-fn click_beside_thread(state: &mut State, area: Rect, at: Cell) -> Vec<Effect> {
+fn click_beside_thread(state: &mut State, area: Rect, at: Cell) {
     let root = screen::view_beside_thread(state, area).and_then(|(view, messages)| {
         let row = usize::from(at.y.checked_sub(messages.y)?);
         thread_at(Some(view.room), &view.visible_targets(), row)
     });
     state.close_thread();
-    let outcome = root.map_or(Ok(Vec::new()), |root| pane::open(state, root));
-    state.flash_if_failed(outcome)
+    let outcome = root.map_or(Ok(()), |root| pane::open(state, root));
+    state.flash_if_failed(outcome);
 }
 
 /// Returns the first message of a thread if this row, the last of the message, shows the number of its replies.

@@ -9,7 +9,6 @@ use chat_protocol::{Re, Response, ServerFrame};
 use super::{attention_sync, incoming, responses, retention, room_answers, user_activity};
 use crate::controls::switcher;
 use crate::dialogs::{answers, factor_prompt};
-use crate::model::event::Effect;
 use crate::model::room::Membership;
 use crate::model::state::asking::{Handler, Pending};
 use crate::model::state::requests::ListPurpose;
@@ -27,20 +26,19 @@ use crate::unread::counts;
 /// this time.
 const SIGN_ON_REMINDER: Duration = Duration::from_hours(12);
 
-pub(super) fn handle(state: &mut State, Response { frame, re }: Response) -> Vec<Effect> {
+pub(super) fn handle(state: &mut State, Response { frame, re }: Response) {
     if let Some(pending) = state.take_pending(re.as_ref()) {
-        return answer(state, pending, Some(frame));
+        answer(state, pending, Some(frame));
+        return;
     }
     let is_subscription = re == state.monitor.subscription.map(Re::Number);
     match frame {
-        frame if re.is_none() => return notice(state, frame),
+        frame if re.is_none() => notice(state, frame),
         // These answer the network client's own requests, or the monitor's subscription.
         ServerFrame::Room(_)
         | ServerFrame::History(_)
         | ServerFrame::Topic(_)
-        | ServerFrame::Stats(_) => {
-            return notice(state, frame);
-        }
+        | ServerFrame::Stats(_) => notice(state, frame),
         // A subscription can still fail after its first answer.
         ServerFrame::Error(error) if is_subscription => {
             monitor::stats_refused(state, &error);
@@ -49,14 +47,13 @@ pub(super) fn handle(state: &mut State, Response { frame, re }: Response) -> Vec
         // Nothing waits for this answer any more.
         _ => {}
     }
-    Vec::new()
 }
 
 /// Handles a frame that no handler has asked for.
-fn notice(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
+fn notice(state: &mut State, frame: ServerFrame) {
     match frame {
         ServerFrame::Connect(connect) => {
-            state.is_secure = connect.secure;
+            state.connection.is_secure = connect.secure;
             state.shell.is_chat_open = connect.access == Access::Open;
         }
         ServerFrame::Session(session) => moved(state, session.node),
@@ -64,15 +61,15 @@ fn notice(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
             factor_prompt::needed(state, setup.map(|setup| *setup));
         }
         ServerFrame::Error(error) => state.flash_news(error.message),
-        ServerFrame::Room(room) => return incoming::room_entered(state, *room),
-        ServerFrame::NewMessage(message) => return incoming::new_message(state, message),
+        ServerFrame::Room(room) => incoming::room_entered(state, *room),
+        ServerFrame::NewMessage(message) => incoming::new_message(state, message),
         ServerFrame::MessageUpdate(update) => incoming::message_update(state, &update),
-        ServerFrame::History(history) => return incoming::history_page(state, history, None),
+        ServerFrame::History(history) => incoming::history_page(state, history, None),
         ServerFrame::UserJoin(joined) => user_activity::user_join(state, joined),
         ServerFrame::UserLeave(left) => user_activity::user_leave(state, left),
         ServerFrame::UserListUpdate(update) => user_activity::user_list(state, update, None),
         ServerFrame::Away(away) => user_activity::away_changed(state, &away),
-        ServerFrame::Renamed(renamed) => return user_activity::user_renamed(state, &renamed),
+        ServerFrame::Renamed(renamed) => user_activity::user_renamed(state, &renamed),
         ServerFrame::Topic(topic) => user_activity::topic_changed(state, topic),
         ServerFrame::Typing(typing) => user_activity::user_typing(state, typing),
         ServerFrame::Read(read) => unread::read_in_other_session(state, &read),
@@ -86,12 +83,12 @@ fn notice(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
         }
         ServerFrame::Stats(stats) => monitor::update_stats(state, *stats),
         ServerFrame::Invited { room, by, manager } => {
-            return private_rooms::invited(state, &room, &by, manager);
+            private_rooms::invited(state, &room, &by, manager)
         }
-        ServerFrame::Joined { room } => return private_rooms::joined_elsewhere(state, &room),
+        ServerFrame::Joined { room } => private_rooms::joined_elsewhere(state, &room),
         ServerFrame::Expelled { room, now } => {
             quotes::forget(state, |message| message.room == room);
-            return private_rooms::expelled(state, &room, now.as_deref());
+            private_rooms::expelled(state, &room, now.as_deref());
         }
         ServerFrame::Retention { .. } => retention::handle_frame(state, &frame, None),
         ServerFrame::Rank { rank } => {
@@ -103,7 +100,9 @@ fn notice(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
         | ServerFrame::Kept {}
         | ServerFrame::Muted { .. }
         | ServerFrame::Successor { .. } => answers::show(state, frame),
-        ServerFrame::Fitness { state: fitness } => state.server_notice = fitness_notice(fitness),
+        ServerFrame::Fitness { state: fitness } => {
+            state.connection.server_notice = fitness_notice(fitness)
+        }
         ServerFrame::Expired { room, before } => {
             state.threads_may_have_fallen(room.as_deref());
             retention::drop_expired(state, room.as_deref(), before);
@@ -136,39 +135,34 @@ fn notice(state: &mut State, frame: ServerFrame) -> Vec<Effect> {
             state.threads_may_have_fallen(None);
             counts::changed(state, None);
         }
-        ServerFrame::Mentioned { message } => return counts::mentioned(state, *message),
+        ServerFrame::Mentioned { message } => counts::mentioned(state, *message),
         ServerFrame::Called { message } if !state.is_in_room(&message.room) => {
-            return counts::mentioned(state, *message);
+            counts::mentioned(state, *message)
         }
         // The switcher asks anew whenever it opens.
         ServerFrame::RoomsChanged {} if matches!(state.overlay, Overlay::Switcher(_)) => {
             state.ask_rooms(ListPurpose::Switcher);
         }
-        ServerFrame::RoomState(told) => return room_states::apply(state, &told),
+        ServerFrame::RoomState(told) => room_states::apply(state, &told),
         ServerFrame::Team(info) => team::apply(state, info),
-        ServerFrame::Notify(node) => return notify::apply_settings(state, node),
+        ServerFrame::Notify(node) => notify::apply_settings(state, node),
         ServerFrame::Directory { people, apps, .. } => {
             state.directory.apps.extend(apps);
-            return directory::update(state, people);
+            directory::update(state, people);
         }
         ServerFrame::MemberChanged { room, user, member } => {
-            return members::changed(state, &room, user, member);
+            members::changed(state, &room, user, member)
         }
-        frame => return attention_sync::notice(state, frame),
+        frame => attention_sync::notice(state, frame),
     }
-    Vec::new()
 }
 
 /// `frame` is `None` if the answer was lost with the connection.
-pub(super) fn answer(
-    state: &mut State,
-    pending: Pending,
-    frame: Option<ServerFrame>,
-) -> Vec<Effect> {
-    let effects = match pending.handler {
+pub(super) fn answer(state: &mut State, pending: Pending, frame: Option<ServerFrame>) {
+    match pending.handler {
         Handler::Function(finish) => finish(state, frame),
         Handler::Room(room, about) => room_answers::handle(state, &room, about, frame),
-    };
+    }
     if let Some(list) = state.requests.room_list.take() {
         responses::room_list(state, &list.purpose, &list.rooms);
     }
@@ -182,12 +176,11 @@ pub(super) fn answer(
         let rooms = open.server_rooms.clone();
         switcher::apply_rooms(state, &rooms);
     }
-    effects
 }
 
 /// Handles the move of the session to another node by a web bridge, while the connection to the bridge stays open.
 fn moved(state: &mut State, to: String) {
-    let ConnectionState::Online { node, .. } = &mut state.link else {
+    let ConnectionState::Online { node, .. } = &mut state.connection.status else {
         return;
     };
     let before = std::mem::replace(node, to.clone());
@@ -195,7 +188,7 @@ fn moved(state: &mut State, to: String) {
     if is_another {
         state.flash_news(format!("moved from {before} to {to}"));
     }
-    state.last_node = Some(to);
+    state.connection.last_node = Some(to);
     refresh::session_resumed(state, is_another);
     counts::session_started(state);
     read_marker::resend_markers(state, is_another);

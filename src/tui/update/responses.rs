@@ -75,12 +75,12 @@ pub fn room_list(state: &mut State, purpose: &ListPurpose, list: &[RoomInfo]) {
         !info.room.starts_with('@') && !state.directory.groups.contains_key(&info.room)
     });
     let names = public.take(KNOWN_ROOMS_MAX).map(|info| info.room.clone());
-    state.known_rooms = names.collect();
+    state.room_list.names = names.collect();
     // At the user's first sign-in on this device, the client opens the most recent conversations.
     let is_new_device =
-        *purpose == ListPurpose::Refresh && std::mem::take(&mut state.is_new_device);
+        *purpose == ListPurpose::Refresh && std::mem::take(&mut state.sign_in.is_new_device);
     let reused = list.iter().filter_map(|info| info.user.clone());
-    state.reused_names = reused.collect();
+    state.directory.reused_names = reused.collect();
     let mut direct: Vec<&RoomInfo> = list
         .iter()
         .filter(|info| info.room.starts_with('@'))
@@ -124,7 +124,7 @@ pub fn room_list(state: &mut State, purpose: &ListPurpose, list: &[RoomInfo]) {
 /// Returns whether `info` describes a conversation with an ignored user.
 fn is_ignored(state: &State, info: &RoomInfo) -> bool {
     let other = info.user.as_deref().or(info.room.strip_prefix('@'));
-    other.is_some_and(|name| state.ignored.contains(name))
+    other.is_some_and(|name| state.filters.ignored.contains(name))
 }
 
 /// Prints the list of people in the room for `/who`. The caller has already stored that
@@ -180,7 +180,7 @@ pub fn people_list(state: &mut State, room: &str, members: Option<&[MemberInfo]>
 }
 
 pub fn pong(state: &mut State, sent: Ts) {
-    if let ConnectionState::Online { round_trip, .. } = &mut state.link {
+    if let ConnectionState::Online { round_trip, .. } = &mut state.connection.status {
         *round_trip = Some(state.now.since(sent));
     }
 }

@@ -6,7 +6,6 @@ use chat_protocol::{ErrorCode, RoomRef, ServerFrame};
 
 use super::{incoming, retention, user_activity};
 use crate::commands::people;
-use crate::model::event::Effect;
 use crate::model::state::asking::CONNECTION_LOST;
 use crate::model::state::{RoomRequest, State};
 use crate::model::timeline::HistoryEdge;
@@ -20,17 +19,15 @@ pub(super) fn handle(
     room: &str,
     about: RoomRequest,
     frame: Option<ServerFrame>,
-) -> Vec<Effect> {
+) {
     let Some(frame) = frame else {
         lost(state, room, &about);
-        return Vec::new();
+        return;
     };
     match (frame, about) {
-        (ServerFrame::Error(error), about) => {
-            return room_request_failed(state, room, &about, error);
-        }
+        (ServerFrame::Error(error), about) => room_request_failed(state, room, &about, error),
         (ServerFrame::History(page), about) => {
-            return incoming::history_page(state, page, Some((room, about)));
+            incoming::history_page(state, page, Some((room, about)))
         }
         (ServerFrame::UserListUpdate(list), about) => {
             user_activity::user_list(state, list, (about == RoomRequest::Who).then_some(room))
@@ -41,10 +38,9 @@ pub(super) fn handle(
         (answer, RoomRequest::Retention { .. }) => {
             retention::handle_frame(state, &answer, Some(room))
         }
-        (ServerFrame::Ok(_), RoomRequest::Removing) => return room_removed(state, room),
+        (ServerFrame::Ok(_), RoomRequest::Removing) => room_removed(state, room),
         _ => {}
     }
-    Vec::new()
 }
 
 /// Lets the client repeat its own requests, and tells a user who waits for the answer.
@@ -71,13 +67,13 @@ fn lost(state: &mut State, room: &str, about: &RoomRequest) {
     }
 }
 
-fn room_removed(state: &mut State, room: &str) -> Vec<Effect> {
-    state.known_rooms.retain(|known| known != room);
+fn room_removed(state: &mut State, room: &str) {
+    state.room_list.names.retain(|known| known != room);
     let (at, name) = match (state.index_of(room), RoomRef::parse(room)) {
         (Some(at), Ok(name)) => (at, name),
         _ => {
             state.show_flash(format!("#{room} is removed"));
-            return Vec::new();
+            return;
         }
     };
     if membership::check_closable(state, at).is_err() {
@@ -85,29 +81,24 @@ fn room_removed(state: &mut State, room: &str) -> Vec<Effect> {
             "#{room} is created again: you have unsent text there"
         ));
         membership::join(state, at, &name);
-        return Vec::new();
+        return;
     }
     membership::close(state, at, None);
-    let effects = vec![state.save_outbox(), state.save_rooms()];
+    state.save_outbox();
+    state.save_rooms();
     // Without `Command::Leave`, the network client would rejoin the room on the next connection, which would recreate
     // it.
     state.tell_client([Command::Leave { room: name }]);
     state.show_flash(format!("#{room} is removed"));
-    effects
 }
 
 /// Handles an error response to a request about a room.
-fn room_request_failed(
-    state: &mut State,
-    name: &str,
-    about: &RoomRequest,
-    error: ErrorFrame,
-) -> Vec<Effect> {
+fn room_request_failed(state: &mut State, name: &str, about: &RoomRequest, error: ErrorFrame) {
     if matches!(about, RoomRequest::Older | RoomRequest::Newest)
         && error.code == ErrorCode::NoSuchUser
-        && let Some(effects) = unknown_user::close_conversation(state, name)
+        && unknown_user::close_conversation(state, name)
     {
-        return effects;
+        return;
     }
     let now = state.now;
     let room = state.find(name);
@@ -152,7 +143,6 @@ fn room_request_failed(
             state.flash_news(error.message);
         }
     }
-    Vec::new()
 }
 
 /// Returns whether the same request would fail again.

@@ -9,7 +9,6 @@ use chat_protocol::server::{
 use super::responses;
 use crate::conversation::{self, OtherUser};
 use crate::model::directory::presence_of;
-use crate::model::event::Effect;
 use crate::model::room::TYPING_ENDS;
 use crate::model::state::State;
 use crate::people::{directory, notify};
@@ -21,7 +20,10 @@ fn announces_presence(state: &State, uid: &Uid, name: &str) -> bool {
     let directory = &state.directory;
     let is_guest =
         directory.loaded_at.is_some() && directory.is_guest(uid) && !directory.apps.contains(uid);
-    is_guest && !state.hides_joins && !state.is_me(uid) && !state.ignored.hides(uid, name)
+    is_guest
+        && !state.display.hides_joins
+        && !state.is_me(uid)
+        && !state.filters.ignored.hides(uid, name)
 }
 
 pub(super) fn user_join(state: &mut State, joined: UserJoined) {
@@ -107,7 +109,7 @@ pub(super) fn away_changed(state: &mut State, away: &AwayChanged) {
     }
 }
 
-pub(crate) fn user_renamed(state: &mut State, renamed: &Renamed) -> Vec<Effect> {
+pub(crate) fn user_renamed(state: &mut State, renamed: &Renamed) {
     let Renamed { uid, from, to } = renamed;
     let now = state.now;
     let mine = state.is_me(uid);
@@ -138,7 +140,7 @@ pub(crate) fn user_renamed(state: &mut State, renamed: &Renamed) -> Vec<Effect> 
         ));
         crate::people::team::keep_full_name(state);
     }
-    directory::renamed(state, uid, from, to)
+    directory::renamed(state, uid, from, to);
 }
 
 /// Returns an explanation for a rename such as `bob` to `bob-2`, by which a node resolves a name collision. Returns an
@@ -177,7 +179,7 @@ pub(super) fn topic_changed(state: &mut State, topic: TopicChanged) {
 }
 
 pub(super) fn user_typing(state: &mut State, typing: Typing) {
-    if state.ignored.hides(&typing.uid, &typing.user) {
+    if state.filters.ignored.hides(&typing.uid, &typing.user) {
         return;
     }
     let until = state.now + TYPING_ENDS;

@@ -8,7 +8,6 @@ use chat_protocol::requests::{ACKNOWLEDGED, URGENT_SIGN};
 use chat_protocol::requests::{Paginated, Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::{MessageId, request};
 
-use crate::model::event::Effect;
 use crate::model::event::{OutboxChange, OutboxContent};
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
@@ -51,11 +50,12 @@ pub fn request(state: &mut State, request: request::UrgentMessages) {
 }
 
 /// Applies the messages that have changed, and alerts the user once for each round.
-pub fn apply(state: &mut State, messages: Vec<UrgentMessage>) -> Vec<Effect> {
+pub fn apply(state: &mut State, messages: Vec<UrgentMessage>) {
     // A pause may be set on this device only.
     let may_alert =
         state.personal.preferences.urgent_when_quiet || !state.is_silenced_at(state.now);
-    let mut effects = Vec::new();
+    // Several pages in one frame ring once, for the last of them.
+    let mut alert = None;
     for urgent in messages {
         let known = state.urgent_message(&urgent.id);
         // The rounds of the shown page stand for those of all others.
@@ -73,7 +73,7 @@ pub fn apply(state: &mut State, messages: Vec<UrgentMessage>) -> Vec<Effect> {
             })
         {
             let title = format!("Urgent: {}", origin(state, &urgent));
-            effects = attention::alert(state, &title, urgent.summary());
+            alert = Some((title, urgent.summary().to_owned()));
         }
         let all = &mut state.attention.urgent;
         all.retain(|known| known.id != urgent.id);
@@ -83,7 +83,9 @@ pub fn apply(state: &mut State, messages: Vec<UrgentMessage>) -> Vec<Effect> {
         );
     }
     forget_oldest_resolved(&mut state.attention.urgent);
-    effects
+    if let Some((title, words)) = alert {
+        attention::alert(state, &title, &words);
+    }
 }
 
 fn forget_oldest_resolved(all: &mut Vec<UrgentMessage>) {
@@ -112,11 +114,10 @@ pub fn acknowledge(state: &mut State, id: Option<MessageId>) -> Outcome {
 
 pub fn acknowledge_all(state: &mut State, ids: Vec<MessageId>) -> Outcome {
     let others = ids.len().saturating_sub(1);
-    let mut effects = Vec::new();
     for id in ids {
-        effects.extend(acknowledge_among(state, Some(id), others)?);
+        acknowledge_among(state, Some(id), others)?;
     }
-    Ok(effects)
+    Ok(())
 }
 
 /// `others` is the number of further pages that the same command acknowledges.
@@ -157,7 +158,8 @@ fn acknowledge_among(state: &mut State, id: Option<MessageId>, others: usize) ->
         others => format!("{} pages, such as {name}", others + 1),
     };
     if !state.has_node() {
-        return Ok(acknowledge_later(state, room, id, &named));
+        acknowledge_later(state, room, id, &named);
+        return Ok(());
     }
     let done = format!("acknowledged: {named}");
     // Unlike the reaction, this request stops the repeats even at a node that cannot store.
@@ -167,7 +169,8 @@ fn acknowledge_among(state: &mut State, id: Option<MessageId>, others: usize) ->
         })
         .on_failure(move |state, failure| {
             if failure.is_passing() {
-                Ok(acknowledge_later(state, room, id, &named))
+                acknowledge_later(state, room, id, &named);
+                Ok(())
             } else {
                 Err(failure.why)
             }
@@ -178,7 +181,7 @@ fn acknowledge_among(state: &mut State, id: Option<MessageId>, others: usize) ->
         })
 }
 
-fn acknowledge_later(state: &mut State, room: String, id: MessageId, named: &str) -> Vec<Effect> {
+fn acknowledge_later(state: &mut State, room: String, id: MessageId, named: &str) {
     state.flash_news(format!(
         "your acknowledgement will be sent when a server answers: {named}"
     ));
@@ -187,7 +190,7 @@ fn acknowledge_later(state: &mut State, room: String, id: MessageId, named: &str
         emoji: ACKNOWLEDGED.to_owned(),
         on: true,
     };
-    outbox::submit_in(state, room, OutboxContent::Change { change })
+    outbox::submit_in(state, room, OutboxContent::Change { change });
 }
 
 /// The node decides whether the user may.

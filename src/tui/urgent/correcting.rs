@@ -48,13 +48,14 @@ pub fn page_again(state: &mut State) -> Outcome {
     let text = unsent::pending_text(state, &message.id)
         .map(str::to_owned)
         .or(message.text);
-    let effects = sending::send(state, &text.unwrap_or_default())?;
+    sending::send(state, &text.unwrap_or_default())?;
     state.attention.corrected = None;
     state.attention.replacing = state
-        .unsent
+        .outbox
+        .entries
         .last()
         .map(|own| (own.nonce.clone(), message.id));
-    Ok(effects)
+    Ok(())
 }
 
 fn names_in(text: &str) -> Vec<String> {

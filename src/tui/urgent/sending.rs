@@ -13,7 +13,7 @@ pub fn send(state: &mut State, text: &str) -> Outcome {
     if !is_conversation && chat_markup::signed_mentions(text).is_empty() {
         return Err("a page must mention a person or a group with @".to_owned());
     }
-    let effects = attaching::send(state, text, state.links.answered.clone())?;
+    attaching::send(state, text, state.links.answered.clone())?;
     outbox::follow_last_with(state, FollowUpKind::Urgent);
-    Ok(effects)
+    Ok(())
 }

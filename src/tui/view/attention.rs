@@ -71,11 +71,11 @@ pub(crate) fn thread_count_area(state: &State, heading: Rect) -> Rect {
 
 pub fn draw_threads(state: &State, threads: &ThreadList, buffer: &mut Buffer) {
     let theme = state.theme;
-    let parts = layout::search(state.size);
+    let parts = layout::search(state.window.size);
     Clear.render(
         Rect {
             x: 0,
-            width: state.size.0,
+            width: state.window.size.0,
             ..parts.frame
         },
         buffer,
@@ -104,12 +104,12 @@ pub fn draw_threads(state: &State, threads: &ThreadList, buffer: &mut Buffer) {
         parts.input,
         buffer,
     );
-    let count = layout::visible_results(state.size);
+    let count = layout::visible_results(state.window.size);
     let all = threads.list.found.iter().enumerate();
     let in_sight = all.skip(threads.list.visible_start(count)).take(count);
     let rows = in_sight.flat_map(|(at, thread)| {
         let mut rows = thread_rows(state, thread, at == threads.list.at, cells);
-        rows.resize(layout::result_rows(state.size), Line::default());
+        rows.resize(layout::result_rows(state.window.size), Line::default());
         rows
     });
     draw_lines(rows, parts.list, buffer);
@@ -174,7 +174,7 @@ fn thread_rows(
     let newest = thread
         .newest_reply
         .as_ref()
-        .filter(|reply| !state.ignored.hides(&reply.id.uid(), &reply.from));
+        .filter(|reply| !state.filters.ignored.hides(&reply.id.uid(), &reply.from));
     let newest = newest.map_or(String::new(), |reply| {
         format!("  ↳ {}: {}", reply.from, reply.text)
     });

@@ -128,6 +128,7 @@ fn facts(state: &State, card: &Card, person: &Person) -> Vec<(String, Style)> {
             )
         }),
         state
+            .filters
             .ignored
             .hides(&person.uid, &person.name)
             .then(|| "you ignore them".to_owned()),

@@ -22,7 +22,7 @@ pub fn draw(state: &State, messages: Rect, buffer: &mut Buffer) {
     let composer = state.composer();
     let text = composer.text().to_lowercase();
     let is_typing = state.selection.is_none()
-        && state.refused.is_none()
+        && state.input.refused_line.is_none()
         && !composer.is_recalled()
         && !matches!(composer.purpose, Purpose::Edit(_));
     let Some(typed) = text.strip_prefix('/').filter(|_| is_typing) else {

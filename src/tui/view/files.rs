@@ -75,7 +75,7 @@ pub(super) fn saving(state: &State) -> Option<String> {
 pub(super) fn draw_viewer(state: &State, viewer: &Viewer, buffer: &mut Buffer) {
     let link = viewer.image();
     let theme = state.theme;
-    let whole = Rect::new(0, 0, state.size.0, screen_regions(state).status.y);
+    let whole = Rect::new(0, 0, state.window.size.0, screen_regions(state).status.y);
     let whole = whole.intersection(buffer.area);
     Clear.render(whole, buffer);
     let place = match viewer.images.len() {
@@ -95,7 +95,10 @@ pub(super) fn draw_viewer(state: &State, viewer: &Viewer, buffer: &mut Buffer) {
     let quiet = |text: &str| Line::from(Span::styled(truncate(text, cells), theme.quiet()));
     let mut lines = vec![Line::styled(truncate(&title, cells), theme.strong())];
     let previews = &state.files.previews;
-    match previews.get(link, Shape::Viewer(previews.in_viewer(link, state.size))) {
+    match previews.get(
+        link,
+        Shape::Viewer(previews.in_viewer(link, state.window.size)),
+    ) {
         Preview::Rows(rows) if matches!(state.overlay, Overlay::None) => {
             lines.extend(rows.iter().cloned());
         }

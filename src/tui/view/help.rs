@@ -82,7 +82,7 @@ struct Entry {
 
 /// Returns how many rows the help can be scrolled down.
 pub fn last_row(state: &State) -> usize {
-    let cells = area(Rect::new(0, 0, state.size.0, state.size.1))
+    let cells = area(Rect::new(0, 0, state.window.size.0, state.window.size.1))
         .width
         .saturating_sub(BORDER + 2 * PADDING);
     text(state, usize::from(cells))
@@ -93,7 +93,7 @@ pub fn last_row(state: &State) -> usize {
 /// Returns the number of rows below the search line.
 pub(crate) fn page_rows(state: &State) -> usize {
     usize::from(
-        area(Rect::new(0, 0, state.size.0, state.size.1))
+        area(Rect::new(0, 0, state.window.size.0, state.window.size.1))
             .height
             .saturating_sub(BORDER + 1),
     )
@@ -126,7 +126,7 @@ pub fn draw(state: &State, row: usize, screen: Rect, buffer: &mut Buffer) {
         draw_panel(&title, state.theme.quiet(), area, buffer).inner(Margin::new(PADDING, 0));
     let lines = text(state, usize::from(inner.width));
     let last = lines.len().saturating_sub(page_rows(state));
-    let search = match state.help_query.as_str() {
+    let search = match state.input.help_query.as_str() {
         _ if state.monitor.open => Line::default(),
         "" => Line::from(vec![
             Span::styled("Search: ▏", state.theme.strong()),
@@ -147,7 +147,7 @@ pub fn draw(state: &State, row: usize, screen: Rect, buffer: &mut Buffer) {
 /// Returns the essentials followed by everything, or else the entries that have all words of the search.
 pub(crate) fn text(state: &State, cells: usize) -> Vec<Line<'static>> {
     let theme = state.theme;
-    let query = state.help_query.trim().to_lowercase();
+    let query = state.input.help_query.trim().to_lowercase();
     let mut found = entries(state);
     found.retain(|entry| {
         let text = [

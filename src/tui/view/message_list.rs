@@ -20,11 +20,11 @@ use crate::text::wrap::wrap;
 
 pub fn draw(state: &State, shown: &MessageList, buffer: &mut Buffer) {
     let theme = state.theme;
-    let parts = layout::search(state.size);
+    let parts = layout::search(state.window.size);
     Clear.render(
         Rect {
             x: 0,
-            width: state.size.0,
+            width: state.window.size.0,
             ..parts.frame
         },
         buffer,
@@ -192,12 +192,12 @@ fn heading(
 }
 
 fn text(state: &State, message: &Message, cells: usize) -> Vec<Line<'static>> {
-    let rows = layout::result_rows(state.size) - 1;
+    let rows = layout::result_rows(state.window.size) - 1;
     let cells = cells.saturating_sub(3);
     let (words, _) = file_lines::split(&message.id, message.text.as_deref().unwrap_or_default());
     let files = file_lines::files_of(message).into_iter();
     let files = files.map(|link| format!("{FILE_SIGN}{}{} ", link.name, file_rows::details(&link)));
-    let plain = files.collect::<String>() + &state.memo.plain_text(words);
+    let plain = files.collect::<String>() + &state.display.markup_cache.plain_text(words);
     let plain = plain.split_whitespace().collect::<Vec<_>>().join(" ");
     let mut lines: Vec<String> = wrap(&[(&plain, state.theme.plain())], cells)
         .iter()

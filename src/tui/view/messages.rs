@@ -28,7 +28,7 @@ const TYPING_NAMES_MAX: usize = 3;
 pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     let (Some(room), Some(sheet)) = (state.room(), timeline_view(state)) else {
         let way = match state.keys.first(Action::Switcher) {
-            _ if state.is_external() && state.known_rooms.is_empty() => {
+            _ if state.is_external() && state.room_list.names.is_empty() => {
                 "you are in no room: somebody has to add you".to_owned()
             }
             Some(key) => format!("no room: {key} goes to one"),
@@ -80,7 +80,7 @@ pub fn draw_beside_thread(state: &State, area: Rect, buffer: &mut Buffer) {
 fn empty_reason(state: &State, room: &TuiRoom) -> &'static str {
     let waiting = room.timeline.older != HistoryEdge::End;
     let is_own = room.with.as_ref().is_some_and(|uid| state.is_me(uid));
-    match (&state.link, room.membership) {
+    match (&state.connection.status, room.membership) {
         (ConnectionState::Online { .. }, _) if is_own && !waiting => {
             "your notes: only you can read them"
         }
@@ -153,7 +153,7 @@ pub fn draw_notice(state: &State, area: Rect, buffer: &mut Buffer) {
         new_below_text(state, room, key.as_deref().unwrap_or("↓"))
     });
     let left = cells.saturating_sub(width(&below) + 1);
-    let words = match &state.completion {
+    let words = match &state.input.completion {
         Some(completion) if completion.words.len() > 1 => candidates(theme, completion, left),
         Some(_) | None if state.selection.is_some() => super::selected_message::detail(state, left),
         Some(_) | None => {

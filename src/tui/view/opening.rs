@@ -19,7 +19,7 @@ use crate::text::sanitize::{pad, truncate, width};
 /// Returns the cursor's position.
 pub(super) fn draw_list(state: &State, links: &LinkList, buffer: &mut Buffer) -> Option<Position> {
     let theme = state.theme;
-    let parts = layout::switcher(state.size);
+    let parts = layout::switcher(state.window.size);
     let opens = key_hint(state, Action::Choice(ListAction::Take), "opens");
     let shows = key_hint(state, Action::Complete, "shows it here");
     let closes = key_hint(state, Action::Choice(ListAction::Leave), "closes");
@@ -64,7 +64,7 @@ fn end_of_host(host: &str, cells: usize) -> String {
 
 /// Draws the text over all but the bottom line. The runtime prints its rows once more, as whole lines.
 pub(super) fn draw_text(state: &State, view: &TextView, buffer: &mut Buffer) {
-    let whole = Rect::new(0, 0, state.size.0, screen_regions(state).status.y);
+    let whole = Rect::new(0, 0, state.window.size.0, screen_regions(state).status.y);
     let whole = whole.intersection(buffer.area);
     Clear.render(whole, buffer);
     let height = text_view_rows(state);

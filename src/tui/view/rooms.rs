@@ -174,7 +174,8 @@ fn count_spans(state: &State, label: &str) -> Vec<Span<'static>> {
 fn has_hidden_draft(state: &State, at: usize) -> bool {
     let room = &state.rooms[at];
     let in_thread = state
-        .drafted_threads
+        .drafts
+        .threads
         .iter()
         .any(|pane| pane.room.name == room.name);
     let has_files = state.has_attached_in(at) && (at != state.active || state.attached().is_none());

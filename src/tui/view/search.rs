@@ -38,7 +38,7 @@ const EXAMPLE_CELLS: usize = 20;
 
 /// Draws the search; returns the cursor's position on the screen.
 pub fn draw(state: &State, buffer: &mut Buffer) -> Option<Position> {
-    let parts = regions(state.size);
+    let parts = regions(state.window.size);
     Clear.render(parts.frame, buffer);
     let cells = usize::from(parts.frame.width.saturating_sub(4));
     let count = result_count(state);
@@ -193,10 +193,11 @@ fn result_text(
     cells: usize,
 ) -> Vec<Line<'static>> {
     let theme = state.theme;
-    let rows = result_rows(state.size) - 1;
+    let rows = result_rows(state.window.size) - 1;
     let room = cells.saturating_sub(3);
     let plain = state
-        .memo
+        .display
+        .markup_cache
         .plain_text(&file_lines::with_names(message).unwrap_or_default());
     let pieces = highlight(&plain, words, room);
     let pieces: Vec<(&str, Style)> = pieces

@@ -247,11 +247,11 @@ fn connection_text(state: &State) -> (&'static str, Vec<String>, Style) {
         );
     }
     if let (ConnectionState::Online { .. } | ConnectionState::Connecting { .. }, Some(notice)) =
-        (&state.link, state.server_notice)
+        (&state.connection.status, state.connection.server_notice)
     {
         return ("◐", notice.map(str::to_owned).to_vec(), theme.warning());
     }
-    match &state.link {
+    match &state.connection.status {
         ConnectionState::NeedsName => ("○", vec!["not connected".to_owned()], theme.warning()),
         ConnectionState::Connecting { address, attempt } => {
             let mut words = vec![
@@ -275,7 +275,7 @@ fn connection_text(state: &State) -> (&'static str, Vec<String>, Style) {
         }
         ConnectionState::Offline { reason, retry_at } => {
             let left = retry_at.since(state.now);
-            let what = match (&state.last_node, &state.me) {
+            let what = match (&state.connection.last_node, &state.me) {
                 (None, None) => "no node answers",
                 (Some(_), _) | (_, Some(_)) => "connection lost",
             };
@@ -310,9 +310,13 @@ fn connection_text(state: &State) -> (&'static str, Vec<String>, Style) {
 /// Counts the user's unsent messages, edits and other writes in all rooms. Returns how many await an acknowledgement,
 /// and how many a node has refused.
 fn unsent_counts(state: &State) -> (usize, usize) {
-    let failed = state.unsent.iter().filter(|own| own.failed.is_some());
+    let failed = state
+        .outbox
+        .entries
+        .iter()
+        .filter(|own| own.failed.is_some());
     let failed = failed.count();
-    (state.unsent.len() - failed, failed)
+    (state.outbox.entries.len() - failed, failed)
 }
 
 fn milliseconds(time: Duration) -> String {

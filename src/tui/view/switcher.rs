@@ -24,7 +24,7 @@ const NOTES_FROM_CELLS: usize = 50;
 /// Draws the switcher; returns the cursor's position on the screen.
 pub fn draw(state: &State, over: &Switcher, buffer: &mut Buffer) -> Option<Position> {
     let theme = state.theme;
-    let parts = switcher(state.size);
+    let parts = switcher(state.window.size);
     Clear.render(parts.frame, buffer);
     let leave = state.keys.first(Action::Choice(ListAction::Leave));
     let leave = leave.map_or(String::new(), |key| format!("· {key} closes "));

@@ -6,7 +6,7 @@ use chat_protocol::server::{ErrorFrame, MessageUpdate, Place};
 use chat_protocol::{MessageId, Nonce};
 
 use super::outbox;
-use crate::model::event::{Effect, OutboxChange, OutboxContent, OutboxEntry};
+use crate::model::event::{OutboxChange, OutboxContent, OutboxEntry};
 use crate::model::outcome::Outcome;
 use crate::model::room::TuiRoom;
 use crate::model::state::State;
@@ -23,9 +23,9 @@ pub fn submit(state: &mut State, change: OutboxChange) -> Outcome {
 
 /// Removes an acknowledged change from the outbox and applies it to the timeline at once, because the update that the
 /// node sends to all clients may come later.
-pub fn acknowledged(state: &mut State, nonce: &Nonce, place: Option<Place>) -> Vec<Effect> {
+pub fn acknowledged(state: &mut State, nonce: &Nonce, place: Option<Place>) {
     let Some((room, change)) = remove(state, nonce) else {
-        return Vec::new();
+        return;
     };
     let me = state.me.as_ref().map(|me| me.name.clone());
     if let (Some(place), Some(me), Some(room)) = (place, me, state.find(&room))
@@ -34,13 +34,13 @@ pub fn acknowledged(state: &mut State, nonce: &Nonce, place: Option<Place>) -> V
         refresh::message_changed(room, &update);
         room.timeline.update_live(&update);
     }
-    vec![state.save_outbox()]
+    state.save_outbox();
 }
 
 /// Removes a change from the outbox after the node has rejected it permanently, and tells the user.
-pub fn refused(state: &mut State, nonce: &Nonce, error: &ErrorFrame) -> Vec<Effect> {
+pub fn refused(state: &mut State, nonce: &Nonce, error: &ErrorFrame) {
     let Some((room, change)) = remove(state, nonce) else {
-        return Vec::new();
+        return;
     };
     // The node also rejects a deletion if the message is deleted already. Do not show this error, because the message
     // is gone, as the user wanted.
@@ -51,7 +51,8 @@ pub fn refused(state: &mut State, nonce: &Nonce, error: &ErrorFrame) -> Vec<Effe
         held.is_some_and(|message| message.deleted)
     };
     if matches!(&change, OutboxChange::Delete { id } if gone(id)) {
-        return vec![state.save_outbox()];
+        state.save_outbox();
+        return;
     }
     let text = format!("{} was rejected: {}", change.name(), error.message);
     let now = state.now;
@@ -61,7 +62,7 @@ pub fn refused(state: &mut State, nonce: &Nonce, error: &ErrorFrame) -> Vec<Effe
         }
         Some(_) | None => state.flash_news(text),
     }
-    vec![state.save_outbox()]
+    state.save_outbox();
 }
 
 /// Removes a change from the outbox and returns it with its room.

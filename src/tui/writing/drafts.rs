@@ -10,12 +10,12 @@ const DRAFTS_MAX: usize = 200;
 /// Returns all drafts: the texts in the composers of the open rooms, and the saved drafts of rooms that the client has
 /// not opened yet.
 pub fn collect(state: &mut State) -> Vec<Draft> {
-    let mut drafts = state.drafts.clone();
+    let mut drafts = state.drafts.unopened.clone();
     let panes = state
         .thread
         .as_deref_mut()
         .into_iter()
-        .chain(&mut state.drafted_threads);
+        .chain(&mut state.drafts.threads);
     let panes = panes.map(|pane| {
         // After a restart, the draft of a thread is a reply in its room.
         let mut composer = pane.room.composer.clone();
@@ -33,7 +33,7 @@ pub fn collect(state: &mut State) -> Vec<Draft> {
             |draft: &Draft| Some(&draft.written) == written.as_ref() && draft.with == room.with;
         if !room.draft.as_ref().is_some_and(same) {
             room.draft = written.map(|written| Draft {
-                nonce: state.nonces.next(state.now),
+                nonce: state.outbox.nonces.next(state.now),
                 room: room.name.clone(),
                 with: room.with.clone(),
                 ts: state.now,

@@ -8,12 +8,12 @@ use crate::model::files::{EditedPlace, FileJob};
 use crate::model::state::State;
 use crate::reading::selection;
 
-pub(crate) fn begin(state: &mut State) -> Vec<Effect> {
+pub(crate) fn begin(state: &mut State) {
     selection::leave(state);
     state.files.edited = Some(place(state));
     let job = FileJob::Edit(state.composer().text());
     state.files.jobs.push_back(job);
-    vec![Effect::KeepDrafts(OnDisk::Later)]
+    state.effects.push(Effect::KeepDrafts(OnDisk::Later));
 }
 
 /// Returns why the composer cannot take the editor's text, if so. The runtime then keeps the file.
@@ -35,7 +35,7 @@ pub(crate) fn finish(state: &mut State, result: Result<String, String>) {
         Ok(text) if text.trim_end() == state.composer().text() => {}
         Ok(text) => {
             state.composer_mut().set_text(text.trim_end());
-            state.unsaved_input_since.get_or_insert(state.now);
+            state.drafts.unsaved_since.get_or_insert(state.now);
         }
         Err(why) => state.flash_error(why),
     }

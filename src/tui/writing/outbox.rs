@@ -7,8 +7,9 @@ use chat_protocol::{ClientFrame, Nonce, RoomRef, Text, Ts};
 
 use crate::model::device_settings::{FollowUp, FollowUpKind};
 use crate::model::event::OutboxChange;
-use crate::model::event::{Effect, OutboxContent, OutboxEntry};
+use crate::model::event::{OutboxContent, OutboxEntry};
 use crate::model::files::Files;
+use crate::model::outcome::Outcome;
 use crate::model::state::State;
 use crate::rooms::membership;
 
@@ -48,9 +49,9 @@ impl OutboxEntry {
 
 /// Removes the message or change with this nonce from the outbox, and returns it.
 pub fn remove(state: &mut State, nonce: &Nonce) -> Option<OutboxEntry> {
-    let mut unsent = state.unsent.iter();
+    let mut unsent = state.outbox.entries.iter();
     let at = unsent.position(|own| own.nonce == *nonce)?;
-    let own = state.unsent.remove(at);
+    let own = state.outbox.entries.remove(at);
     for follow_up in &mut state.device.follow_ups {
         follow_up.is_stored |= follow_up.nonce == *nonce && own.failed.is_none();
     }
@@ -59,7 +60,7 @@ pub fn remove(state: &mut State, nonce: &Nonce) -> Option<OutboxEntry> {
 
 /// Plans a request about the message that was submitted last.
 pub(crate) fn follow_last_with(state: &mut State, kind: FollowUpKind) {
-    if let Some(own) = state.unsent.last() {
+    if let Some(own) = state.outbox.entries.last() {
         state.device.follow_ups.push(FollowUp {
             kind,
             nonce: own.nonce.clone(),
@@ -74,17 +75,13 @@ pub(crate) fn follow_last_with(state: &mut State, kind: FollowUpKind) {
 ///
 /// # Errors
 /// If no room is shown.
-pub fn submit(state: &mut State, what: OutboxContent) -> Result<Vec<Effect>, String> {
-    let nonce = state.nonces.next(state.now);
+pub fn submit(state: &mut State, what: OutboxContent) -> Outcome {
+    let nonce = state.outbox.nonces.next(state.now);
     submit_as(state, nonce, what)
 }
 
 /// Like [`submit`], with the nonce that the message's files were uploaded for.
-pub(crate) fn submit_as(
-    state: &mut State,
-    nonce: Nonce,
-    what: OutboxContent,
-) -> Result<Vec<Effect>, String> {
+pub(crate) fn submit_as(state: &mut State, nonce: Nonce, what: OutboxContent) -> Outcome {
     let room = state
         .room()
         .ok_or("no room is open: /join ROOM opens one")?;
@@ -108,45 +105,48 @@ pub(crate) fn submit_as(
         what,
     };
     let write = own.write_command(&mut state.files, state.now);
-    state.unsent.push(own);
-    Ok(send_and_save(state, write))
+    state.outbox.entries.push(own);
+    send_and_save(state, write);
+    Ok(())
 }
 
 /// Submits a message or a change in any room, and joins that room if necessary.
-pub(crate) fn submit_in(state: &mut State, room: String, what: OutboxContent) -> Vec<Effect> {
+pub(crate) fn submit_in(state: &mut State, room: String, what: OutboxContent) {
     let own = OutboxEntry {
         uid: state.author(),
         with: state.find(&room).and_then(|room| room.with.clone()),
         room,
-        nonce: state.nonces.next(state.now),
+        nonce: state.outbox.nonces.next(state.now),
         ts: state.now,
         failed: None,
         what,
     };
-    submit_in_their_rooms(state, vec![own])
+    submit_in_their_rooms(state, vec![own]);
 }
 
 /// Submits entries, and joins their rooms if necessary.
-pub(crate) fn submit_in_their_rooms(
-    state: &mut State,
-    mut entries: Vec<OutboxEntry>,
-) -> Vec<Effect> {
+pub(crate) fn submit_in_their_rooms(state: &mut State, mut entries: Vec<OutboxEntry>) {
     let writes = entries.iter_mut();
     let writes =
         Vec::from_iter(writes.filter_map(|own| own.write_command(&mut state.files, state.now)));
-    state.unsent.extend(entries);
+    state.outbox.entries.extend(entries);
     membership::open_outbox_rooms(state);
-    send_and_save(state, writes)
+    send_and_save(state, writes);
 }
 
 /// Sends the messages whose files have all been uploaded by now.
-pub(crate) fn send_uploaded(state: &mut State) -> Vec<Effect> {
+pub(crate) fn send_uploaded(state: &mut State) {
     let Some(me) = &state.me else {
-        return Vec::new();
+        return;
     };
     let mut writes = Vec::new();
     let mut has_failed = false;
-    for own in state.unsent.iter_mut().filter(|own| own.failed.is_none()) {
+    for own in state
+        .outbox
+        .entries
+        .iter_mut()
+        .filter(|own| own.failed.is_none())
+    {
         if state
             .files
             .of_message(&own.nonce)
@@ -162,26 +162,31 @@ pub(crate) fn send_uploaded(state: &mut State) -> Vec<Effect> {
         has_failed |= own.failed.is_some();
     }
     if !has_failed && writes.is_empty() {
-        return Vec::new();
+        return;
     }
-    send_and_save(state, writes)
+    send_and_save(state, writes);
 }
 
 /// Marks a message as failed before any node has seen it.
-pub(crate) fn fail(state: &mut State, nonce: &Nonce, why: String) -> Vec<Effect> {
-    if let Some(own) = state.unsent.iter_mut().find(|own| own.nonce == *nonce) {
+pub(crate) fn fail(state: &mut State, nonce: &Nonce, why: String) {
+    if let Some(own) = state
+        .outbox
+        .entries
+        .iter_mut()
+        .find(|own| own.nonce == *nonce)
+    {
         own.failed = Some(why);
     }
-    vec![state.save_outbox()]
+    state.save_outbox();
 }
 
 /// Resends the shown room's failed outbox entries for which `wanted` returns true. They keep their nonces, so that no
 /// node stores them twice.
-pub fn resend(state: &mut State, wanted: impl Fn(&OutboxEntry) -> bool) -> Vec<Effect> {
+pub fn resend(state: &mut State, wanted: impl Fn(&OutboxEntry) -> bool) {
     let room = state.room().map(|room| room.name.clone());
     let uid = state.me.as_ref().map(|me| me.uid.clone());
     let mut writes = Vec::new();
-    for own in &mut state.unsent {
+    for own in &mut state.outbox.entries {
         if own.failed.is_some() && Some(&own.room) == room.as_ref() && wanted(own) {
             own.failed = None;
             // Before the first sign-in of this run, `uid` is `None`, so keep the author's id that was saved with the
@@ -192,35 +197,35 @@ pub fn resend(state: &mut State, wanted: impl Fn(&OutboxEntry) -> bool) -> Vec<E
     }
     if writes.is_empty() {
         state.show_flash("there are no failed messages here");
-        return Vec::new();
+        return;
     }
-    send_and_save(state, writes)
+    send_and_save(state, writes);
 }
 
 /// Drops the shown room's failed outbox entries for which `dropped` returns true, and tells the user how many.
-pub fn discard(state: &mut State, dropped: impl Fn(&OutboxEntry) -> bool) -> Vec<Effect> {
+pub fn discard(state: &mut State, dropped: impl Fn(&OutboxEntry) -> bool) {
     let Some(room) = state.room().map(|room| room.name.clone()) else {
-        return Vec::new();
+        return;
     };
-    let before = state.unsent.len();
+    let before = state.outbox.entries.len();
     let stays = |own: &OutboxEntry| own.failed.is_none() || own.room != room || !dropped(own);
-    state.unsent.retain(stays);
-    let count = before - state.unsent.len();
+    state.outbox.entries.retain(stays);
+    let count = before - state.outbox.entries.len();
     if count == 0 {
         state.show_flash("there are no failed messages here");
-        return Vec::new();
+        return;
     }
     state.show_flash(format!("{count} dropped"));
-    vec![state.save_outbox()]
+    state.save_outbox();
 }
 
 /// Before the first sign-in, it only saves the outbox. At sign-in, [`send_all`] sends the whole outbox in order, so that
 /// the entries of earlier runs go first.
-fn send_and_save(state: &mut State, writes: impl IntoIterator<Item = Command>) -> Vec<Effect> {
+fn send_and_save(state: &mut State, writes: impl IntoIterator<Item = Command>) {
     if state.me.is_some() {
         state.tell_client(writes);
     }
-    vec![state.save_outbox()]
+    state.save_outbox();
 }
 
 /// Sends all entries, oldest first. The client calls this when the first session starts.
@@ -228,21 +233,21 @@ fn send_and_save(state: &mut State, writes: impl IntoIterator<Item = Command>) -
 /// Entries that were written under a different account are not sent. Changes such as edits are dropped. New messages
 /// are marked as failed, so that the user decides whether to resend them: nodes deduplicate only messages of the same
 /// author, so resending could create a duplicate.
-pub fn send_all(state: &mut State) -> Vec<Effect> {
+pub fn send_all(state: &mut State) {
     membership::open_outbox_rooms(state);
-    let mut effects = Vec::new();
     let mut writes = Vec::new();
     let uid = state.me.as_ref().map(|me| me.uid.clone());
     let is_anothers = |own: &OutboxEntry| own.uid.is_some() && own.uid != uid;
-    let before = state.unsent.len();
+    let before = state.outbox.entries.len();
     state
-        .unsent
+        .outbox
+        .entries
         .retain(|own| own.is_message() || !is_anothers(own));
-    if state.unsent.len() < before {
+    if state.outbox.entries.len() < before {
         state.flash_news("changes that were not sent are dropped: you are another user now");
-        effects.push(state.save_outbox());
+        state.save_outbox();
     }
-    for own in &mut state.unsent {
+    for own in &mut state.outbox.entries {
         if is_anothers(own) {
             own.failed = Some("you are another user now".to_owned());
         } else if own.failed.is_none() {
@@ -251,5 +256,4 @@ pub fn send_all(state: &mut State) -> Vec<Effect> {
         }
     }
     state.tell_client(writes);
-    effects
 }

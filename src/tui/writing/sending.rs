@@ -15,7 +15,7 @@ use super::outbox;
 use crate::conversation;
 use crate::input::composer::Purpose;
 use crate::input::keys::Action;
-use crate::model::event::{Effect, OutboxChange, OutboxContent};
+use crate::model::event::{OutboxChange, OutboxContent};
 use crate::model::outcome::Outcome;
 use crate::model::room::Membership;
 use crate::model::state::State;
@@ -71,18 +71,17 @@ pub(crate) fn send_parts(
     }
     room.typing_sent = None;
     reader::to_newest(state);
-    let mut effects = Vec::new();
     let mut reply_to = reply_to;
     let count = parts.len();
     for (at, text) in parts.into_iter().enumerate() {
         let reply_to = reply_to.take().or_else(|| in_thread.clone());
         let content = OutboxContent::Message { text, reply_to };
-        effects.extend(match last_nonce.take_if(|_| at + 1 == count) {
+        match last_nonce.take_if(|_| at + 1 == count) {
             Some(nonce) => outbox::submit_as(state, nonce, content)?,
             None => outbox::submit(state, content)?,
-        });
+        }
     }
-    Ok(effects)
+    Ok(())
 }
 
 /// Edits one of the user's messages, unless the text is unchanged.
@@ -91,7 +90,7 @@ pub fn edit(state: &mut State, id: MessageId, text: &str) -> Outcome {
     let held = state.room().and_then(|room| room.timeline.message(&id));
     let held = held.and_then(|message| message.text.as_deref());
     if unsent::pending_text(state, &id).or(held) == Some(text.as_str()) {
-        return Ok(Vec::new());
+        return Ok(());
     }
     changes::submit(state, OutboxChange::Edit { id, text })
 }
@@ -219,14 +218,15 @@ pub fn edit_in_composer(state: &mut State, id: MessageId) {
 }
 
 /// Handles the acknowledgement of one of the user's messages.
-pub fn sent(state: &mut State, sent: Sent) -> Vec<Effect> {
+pub fn sent(state: &mut State, sent: Sent) {
     let me = state.me.clone();
     // Prefer the room in which the user sent the message, because the node may spell its name differently.
     let at = conversation::room_awaiting(state, &sent.nonce)
         .and_then(|at| conversation::apply_identity(state, at, &sent.room, None))
         .or_else(|| conversation::resolve(state, &sent.room, None));
     let Some(at) = at else {
-        return vec![state.save_outbox()];
+        state.save_outbox();
+        return;
     };
     let own = outbox::remove(state, &sent.nonce);
     let room = &mut state.rooms[at];
@@ -254,23 +254,24 @@ pub fn sent(state: &mut State, sent: Sent) -> Vec<Effect> {
     for room in state.rooms_and_thread() {
         room.timeline.set_copies(&sent.id, sent.copies);
     }
-    vec![state.save_outbox()]
+    state.save_outbox();
 }
 
 /// Handles the node's permanent rejection of an outbox entry. A new message stays in the outbox, marked as failed. An
 /// edit, deletion, reaction or topic change is dropped.
-pub fn failed(state: &mut State, nonce: &Nonce, error: ErrorFrame) -> Vec<Effect> {
-    let mut unsent = state.unsent.iter_mut();
+pub fn failed(state: &mut State, nonce: &Nonce, error: ErrorFrame) {
+    let mut unsent = state.outbox.entries.iter_mut();
     let Some(own) = unsent.find(|own| own.nonce == *nonce && own.is_message()) else {
-        return changes::refused(state, nonce, &error);
+        changes::refused(state, nonce, &error);
+        return;
     };
     own.failed = Some(error.message);
     let room = own.room.clone();
-    let closed = match error.code {
-        ErrorCode::NoSuchUser => unknown_user::close_conversation(state, &room),
-        _ => None,
-    };
-    closed.unwrap_or_else(|| vec![state.save_outbox()])
+    let is_closed =
+        error.code == ErrorCode::NoSuchUser && unknown_user::close_conversation(state, &room);
+    if !is_closed {
+        state.save_outbox();
+    }
 }
 
 /// After a change in the composer, tells the others in the room that the user is typing, but at most once per

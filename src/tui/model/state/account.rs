@@ -1,6 +1,6 @@
 //! The state that the account's commands and dialogs keep between two steps, and that of an SSH session.
 
-use chat_protocol::accounts::TicketCode;
+use chat_protocol::accounts::{DeviceInfo, TicketCode};
 use chat_protocol::{RoomRef, ServerFrame, Ts, Uid};
 
 use crate::model::factor_prompt::FactorExchange;
@@ -27,6 +27,20 @@ pub(crate) struct Account {
     pub owner_code: Option<TicketCode>,
     /// Whether the user had two-factor authentication at the start of `/signout all`.
     pub has_second_factor: bool,
+    /// The user's devices, in the order in which `/devices` last numbered them. `/signout` takes such a
+    /// number.
+    pub devices: Vec<DeviceInfo>,
+    /// Set if the user's password was reset from another device, without the old password. The client then tells the
+    /// user.
+    pub replaced_password: Option<PasswordNotice>,
+}
+
+/// The notice that the user's password was reset from another device, without the old password.
+#[derive(Clone, Debug)]
+pub struct PasswordNotice {
+    /// Until this time, the user can restore the old password with `/password undo`.
+    pub until: Ts,
+    pub is_shown: bool,
 }
 
 #[derive(Clone, Debug, Default)]

@@ -10,7 +10,6 @@ use chat_protocol::{ClientFrame, ErrorCode, Re, RoomRef, ServerFrame};
 
 use super::requests::RoomList;
 use super::{RoomRequest, State};
-use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 
 pub(crate) const CONNECTION_LOST: &str = "the connection was lost before the answer came";
@@ -30,6 +29,14 @@ pub(crate) struct Requests {
     pub room_list: Option<RoomList>,
     /// The argument of the last `Command::Show`.
     shown: Option<Option<RoomRef>>,
+    last_id: i64,
+}
+
+impl Requests {
+    /// Returns the id that the next request will get.
+    pub(crate) fn next_id(&self) -> i64 {
+        self.last_id + 1
+    }
 }
 
 /// The things for which the client asks by itself, with one request at a time.
@@ -89,16 +96,16 @@ pub(crate) enum Handler {
     Room(String, RoomRequest),
 }
 
-type Stored<T> = Arc<dyn Fn(&mut State, T) -> Vec<Effect> + Send + Sync>;
+type Stored<T> = Arc<dyn Fn(&mut State, T) + Send + Sync>;
 
 /// The traits that a function needs for the state to keep it.
 pub(crate) trait Keepable: Clone + Send + Sync + 'static {}
 
 impl<T: Clone + Send + Sync + 'static> Keepable for T {}
 
-/// The result of a function that takes an answer: nothing, effects, or the outcome of a further request.
+/// The result of a function that takes an answer: nothing, or the outcome of a further request.
 pub(crate) trait Handled {
-    fn into_effects(self, state: &mut State) -> Vec<Effect>;
+    fn show_failure(self, state: &mut State);
 }
 
 impl State {
@@ -130,8 +137,8 @@ impl State {
 
     /// Returns the request's id.
     fn push_request(&mut self, request: ClientFrame, priority: Option<Priority>) -> i64 {
-        let re = self.next_request_id;
-        self.next_request_id += 1;
+        let re = self.requests.next_id();
+        self.requests.last_id = re;
         self.requests.outgoing.push(Command::Ask {
             re,
             request,
@@ -202,7 +209,7 @@ impl<R: TypedRequest> Asking<'_, R> {
         let on_failure = Arc::clone(&self.on_failure);
         let finish = store(
             move |state, frame: Option<ServerFrame>| match answer_in(frame) {
-                Ok(answer) => handle(state, answer).into_effects(state),
+                Ok(answer) => handle(state, answer).show_failure(state),
                 Err(failure) => on_failure(state, failure),
             },
         );
@@ -215,7 +222,6 @@ impl<R: TypedRequest> Asking<'_, R> {
         self.send(Handler::Room(room.into(), about))
     }
 
-    /// The outcome has no effects. It lets a command end with its request.
     fn send(self, handler: Handler) -> Outcome {
         self.state.check_online()?;
         let re = self
@@ -226,7 +232,7 @@ impl<R: TypedRequest> Asking<'_, R> {
             .requests
             .pending
             .insert(re, Pending { topic, handler });
-        Ok(Vec::new())
+        Ok(())
     }
 }
 
@@ -254,7 +260,10 @@ impl<R: Paginated<Answer: Keepable> + Keepable> Asking<'_, R> {
                     on_failure,
                 }
                 .pages_after(Some(all), handle),
-                (None, all) => Ok(handle(state, all)),
+                (None, all) => {
+                    handle(state, all);
+                    Ok(())
+                }
             },
         )
     }
@@ -262,7 +271,7 @@ impl<R: Paginated<Answer: Keepable> + Keepable> Asking<'_, R> {
 
 /// Clones of the state share the function, so each call runs a copy.
 fn store<T, H: Handled>(handle: impl FnOnce(&mut State, T) -> H + Keepable) -> Stored<T> {
-    Arc::new(move |state, input| handle.clone()(state, input).into_effects(state))
+    Arc::new(move |state, input| handle.clone()(state, input).show_failure(state))
 }
 
 fn answer_in<A: Answer>(frame: Option<ServerFrame>) -> Result<A, Failure> {
@@ -295,20 +304,12 @@ impl Failure {
 }
 
 impl Handled for () {
-    fn into_effects(self, _: &mut State) -> Vec<Effect> {
-        Vec::new()
-    }
-}
-
-impl Handled for Vec<Effect> {
-    fn into_effects(self, _: &mut State) -> Vec<Effect> {
-        self
-    }
+    fn show_failure(self, _: &mut State) {}
 }
 
 impl Handled for Outcome {
-    fn into_effects(self, state: &mut State) -> Vec<Effect> {
-        state.flash_if_failed(self)
+    fn show_failure(self, state: &mut State) {
+        state.flash_if_failed(self);
     }
 }
 

@@ -45,7 +45,7 @@ impl State {
     pub(crate) fn file_rows(&self) -> u16 {
         let attached = self.attached().map_or(0, |message| message.files.len());
         let count = attached + self.composer().files.len();
-        let rows_max = (self.size.1 / SCREEN_ROWS_PER_FILE_ROW).max(1);
+        let rows_max = (self.window.size.1 / SCREEN_ROWS_PER_FILE_ROW).max(1);
         u16::try_from(count).unwrap_or(rows_max).min(rows_max)
     }
 }

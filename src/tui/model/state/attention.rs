@@ -241,7 +241,7 @@ impl State {
     pub(crate) fn is_awaited_by(&self, urgent: &UrgentMessage) -> bool {
         // The node does not know whom a guest ignores.
         let is_guest = self.me.as_ref().is_some_and(|me| !me.member);
-        let is_ignored = is_guest && self.ignored.hides(&urgent.id.uid(), &urgent.from);
+        let is_ignored = is_guest && self.filters.ignored.hides(&urgent.id.uid(), &urgent.from);
         urgent.alert_for(|uid| self.is_me(uid)) != UrgentAlert::None
             && !is_ignored
             && !self.is_acknowledging(&urgent.id)
@@ -249,7 +249,7 @@ impl State {
 
     /// Returns whether the user's acknowledgement of this message waits in the outbox.
     pub(crate) fn is_acknowledging(&self, message: &MessageId) -> bool {
-        self.unsent.iter().any(|own| match &own.what {
+        self.outbox.entries.iter().any(|own| match &own.what {
             OutboxContent::Change {
                 change: OutboxChange::React { id, emoji, on },
             } => *on && id == message && emoji == ACKNOWLEDGED,

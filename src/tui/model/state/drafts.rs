@@ -1,7 +1,22 @@
-//! Moves saved drafts into the composers of their rooms.
+//! The drafts outside the composers of open rooms, and their way into those composers.
+
+use chat_protocol::Ts;
 
 use super::State;
+use super::thread_panes::ThreadPane;
 use crate::model::draft::Draft;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Drafts {
+    /// Saved drafts of rooms that the client has not opened yet. When it opens a room, the draft moves into the room's
+    /// composer.
+    pub unopened: Vec<Draft>,
+    /// Closed threads whose composers have text.
+    pub threads: Vec<ThreadPane>,
+    /// The time of the first key press since the drafts were last saved. Two seconds later, the client saves the drafts
+    /// again.
+    pub unsaved_since: Option<Ts>,
+}
 
 impl State {
     /// Restores a room's drafts into its composer. If several running clients have each saved a draft for the room,
@@ -14,7 +29,7 @@ impl State {
             Some(_) => room.with == draft.with,
             None => draft.room == room.name,
         };
-        let mut restored: Vec<Draft> = self.drafts.extract_if(.., is_of_room).collect();
+        let mut restored: Vec<Draft> = self.drafts.unopened.extract_if(.., is_of_room).collect();
         // A reply in another thread stays saved until the room is opened again, because it would go to the wrong message.
         let first_reply_to = restored
             .first()
@@ -23,7 +38,9 @@ impl State {
             let reply_to = draft.written.reply_to().cloned();
             reply_to.is_some() && Some(reply_to) != first_reply_to
         };
-        self.drafts.extend(restored.extract_if(.., is_other_reply));
+        self.drafts
+            .unopened
+            .extend(restored.extract_if(.., is_other_reply));
         if restored.is_empty() {
             return;
         }

@@ -5,7 +5,6 @@ use std::time::Duration;
 use chat_protocol::Ts;
 
 use super::{ConnectionState, State};
-use crate::model::event::Effect;
 use crate::model::outcome::Outcome;
 use crate::text::sanitize::{sanitize_text, width};
 use crate::text::wrap::wrap;
@@ -53,12 +52,11 @@ impl State {
         self.flash(time, Lifetime::UntilKey, word.into());
     }
 
-    /// Returns the effects of a successful action. If the action has failed, shows the reason and returns none.
-    pub(crate) fn flash_if_failed(&mut self, outcome: Outcome) -> Vec<Effect> {
-        outcome.unwrap_or_else(|why| {
+    /// Shows the reason if an action has failed.
+    pub(crate) fn flash_if_failed(&mut self, outcome: Outcome) {
+        if let Err(why) = outcome {
             self.show_flash(why);
-            Vec::new()
-        })
+        }
     }
 
     /// Shows news that no key press has caused.
@@ -109,12 +107,12 @@ pub fn is_timed(state: &State) -> bool {
 /// Wraps the text of the bottom line into rows. That line shows the flash or, if there is no flash, the reason why the
 /// connection has closed permanently or another server answers. Returns `None` if there is no text, or if it fits on one row.
 pub fn rows(state: &State) -> Option<Vec<String>> {
-    let text = match (&state.flash, &state.link) {
+    let text = match (&state.flash, &state.connection.status) {
         (Some(flash), _) => flash.text.clone(),
         (None, ConnectionState::Closed { reason }) => format!("closed: {reason}"),
         (None, _) => state.other_server_banner()?,
     };
-    let (columns, rows) = state.size;
+    let (columns, rows) = state.window.size;
     let cells = usize::from(columns).saturating_sub(SIGN_CELLS + width(&name_before(state)));
     let text = sanitize_text(&text, false);
     if width(&text) <= cells {
@@ -139,7 +137,7 @@ pub(crate) fn name_before(state: &State) -> String {
         .me
         .as_ref()
         .map(|me| format!("{} · ", sanitize_text(&me.name, false)));
-    name.filter(|name| width(name) * 4 <= usize::from(state.size.0))
+    name.filter(|name| width(name) * 4 <= usize::from(state.window.size.0))
         .unwrap_or_default()
 }
 

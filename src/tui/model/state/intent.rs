@@ -21,6 +21,9 @@ pub(crate) struct Intent {
     pub stayed_in: Option<Place>,
     /// How many of the possible full names in the composer's line the node has just looked up.
     pub names_looked_up: usize,
+    /// The target of a command that waits for confirmation by a second Enter: the private room to leave for good, or
+    /// the person whose messages to delete.
+    pub to_confirm: Option<String>,
 }
 
 /// The messages that commands meant when the user typed the slash.
@@ -67,7 +70,7 @@ impl State {
         };
         self.flash_error(format!("{key} {does} · any other key keeps it"));
         self.intent.removal = Some((removal, id));
-        Ok(Vec::new())
+        Ok(())
     }
 
     pub(crate) fn command_target(&self) -> Option<&MessageId> {

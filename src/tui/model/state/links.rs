@@ -42,6 +42,6 @@ impl State {
         };
         requested
             .or_else(copied)
-            .filter(|message| !self.ignored.hides(&message.uid, &message.from))
+            .filter(|message| !self.filters.ignored.hides(&message.uid, &message.from))
     }
 }

@@ -52,12 +52,14 @@ impl State {
     /// Returns whether a message of this time falls into "do not disturb" or the quiet hours.
     pub(crate) fn is_silenced_at(&self, ts: Ts) -> bool {
         let zone = self.notifications.quiet_zone.as_ref().unwrap_or(&self.zone);
-        self.quiet.is_some_and(|quiet| quiet.contains(ts, zone))
+        self.bell
+            .quiet_hours
+            .is_some_and(|quiet| quiet.contains(ts, zone))
             || self.device.paused_until.is_some_and(|until| ts < until)
     }
 
     pub(crate) fn is_unattended(&self) -> bool {
-        let input = self.last_input_at;
+        let input = self.window.last_input_at;
         input.is_some_and(|input| !input.is_within_last(UNATTENDED_AFTER, self.now))
     }
 

@@ -134,7 +134,7 @@ impl State {
 
     /// Tabs have no headings, so a narrow screen folds nothing.
     pub(crate) fn is_folded(&self, section: RoomSection) -> bool {
-        layout::has_room_list(self.size) && self.device.folded_sections.contains(&section)
+        layout::has_room_list(self.window.size) && self.device.folded_sections.contains(&section)
     }
 
     pub(crate) fn section_of(&self, room: &TuiRoom) -> RoomSection {
@@ -149,7 +149,7 @@ impl State {
 
     /// Returns whether an open room or one of the node's list has this name.
     pub(crate) fn knows_room(&self, name: &str) -> bool {
-        self.index_of(name).is_some() || self.known_rooms.iter().any(|room| room == name)
+        self.index_of(name).is_some() || self.room_list.names.iter().any(|room| room == name)
     }
 
     /// Returns whether the room is open, and its messages arrive live.

@@ -67,7 +67,7 @@ impl State {
         };
         self.selection = None;
         if pane.room.composer.snapshot().is_some() {
-            self.drafted_threads.push(*pane);
+            self.drafts.threads.push(*pane);
         }
     }
 
@@ -76,14 +76,14 @@ impl State {
         self.thread
             .as_deref()
             .into_iter()
-            .chain(&self.drafted_threads)
+            .chain(&self.drafts.threads)
     }
 
     pub(crate) fn thread_panes_mut(&mut self) -> impl Iterator<Item = &mut ThreadPane> {
         self.thread
             .as_deref_mut()
             .into_iter()
-            .chain(&mut self.drafted_threads)
+            .chain(&mut self.drafts.threads)
     }
 
     /// Returns all that hold messages: the rooms, and the open thread.

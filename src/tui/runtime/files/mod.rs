@@ -218,7 +218,7 @@ impl Runtime {
     pub(super) fn handle_finished(&mut self, finished: Finished) {
         if let Some(transmission) = finished.transmission {
             self.write_sequence(&transmission);
-            self.files.has_sent_unseen |= !self.state.focused;
+            self.files.has_sent_unseen |= !self.state.window.has_focus;
         }
         self.handle_file_event(finished.event);
     }
@@ -291,7 +291,10 @@ fn viewed_sequence(state: &State) -> Option<Arc<str>> {
     };
     let previews = &state.files.previews;
     let link = viewer.image();
-    match previews.get(link, Shape::Viewer(previews.in_viewer(link, state.size))) {
+    match previews.get(
+        link,
+        Shape::Viewer(previews.in_viewer(link, state.window.size)),
+    ) {
         Preview::Sequence(sequence) => Some(Arc::clone(sequence)),
         _ => None,
     }

@@ -68,7 +68,7 @@ fn after(line: &str, room: Option<&str>) -> TestClient {
     let room = room.unwrap_or("ops");
     let mut alice = in_lobby(Vec::new());
     alice.state.rank = Rank::Owner;
-    alice.state.is_secure = true;
+    alice.state.connection.is_secure = true;
     alice.state.me.as_mut().unwrap().member = true;
     alice.hold_all();
     let mut messages = vec![message(1, "alice", "mine"), message(2, "bob", "pinned")];

@@ -23,7 +23,7 @@ const AWAITED: &[(&str, &str)] = &[
 
 fn after(command: &str, held: &[&str]) -> TestClient {
     let mut alice = with_oncall_group(vec![message(1, "bob", "hello")]);
-    alice.state.size = (160, 24);
+    alice.state.window.size = (160, 24);
     alice.hold(held);
     alice.submit(command);
     alice

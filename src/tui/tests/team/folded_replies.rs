@@ -206,7 +206,7 @@ fn a_folded_mention_rings_in_the_shown_room_unless_its_thread_is_open() {
 #[test]
 fn a_pointer_goes_beside_its_thread_and_stays_new_if_nobody_was_looking() {
     let mut alice = with_oncall_group(vec![question()]).holding(&["thread", "read_thread"]);
-    alice.state.size = (200, 50);
+    alice.state.window.size = (200, 50);
     alice.submit("/thread");
     load_thread(&mut alice, &[]);
     alice.looks_away();
@@ -227,7 +227,7 @@ fn also_sends_a_reply_to_the_room_even_if_an_answer_is_lost() {
     let mut alice =
         with_oncall_group(vec![question()]).holding(&["thread", "read_thread", "broadcast_reply"]);
     alice.submit("/also I do");
-    assert!(alice.state.unsent.is_empty());
+    assert!(alice.state.outbox.entries.is_empty());
     alice.submit("/thread");
     load_thread(&mut alice, &[]);
     alice.submit("/also I do");

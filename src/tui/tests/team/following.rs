@@ -173,7 +173,7 @@ fn a_reply_with_its_state_counts_and_rings_without_a_request_from_another_room()
         alice.joined("ops", Vec::new(), false);
         assert_eq!(requests_after_reply(&mut alice, is_message_first), [""; 0]);
         assert_eq!((alice.counts("lobby"), alice.bells()), ((count, count), 1));
-        assert_eq!(alice.state.title, "(!1) #ops · chat");
+        assert_eq!(alice.state.window.title, "(!1) #ops · chat");
         alice.hear(json!({"type": "unread_changed", "room": "lobby", "only_read": true}));
         assert_eq!(alice.request("unread").is_some(), count > 0);
     }
@@ -200,7 +200,7 @@ fn reading_the_room_keeps_a_threads_count_and_a_deletion_or_another_device_clear
     alice.wait(2);
     alice.receive_message(message(5, "ivo", "pizza"));
     alice.wait(2);
-    assert_eq!(alice.state.title, "(!1) #lobby · chat");
+    assert_eq!(alice.state.window.title, "(!1) #lobby · chat");
     alice.sees("↳ 1 new reply to alice");
     for frame in [
         update(&go_ahead(), 9, "deleted", json!(true)),
@@ -209,7 +209,7 @@ fn reading_the_room_keeps_a_threads_count_and_a_deletion_or_another_device_clear
         let mut alice = alice.clone();
         alice.hear(frame);
         alice.release("followed_threads");
-        assert_eq!(alice.state.title, "#lobby · chat");
+        assert_eq!(alice.state.window.title, "#lobby · chat");
         alice.does_not_see("1 new");
     }
 }
@@ -225,7 +225,7 @@ fn a_mention_in_a_followed_thread_counts_once_in_the_title() {
         json!(1),
     );
     assert_eq!(alice.counted(json!([counts]), 9)["folded"], false);
-    assert_eq!(alice.state.title, "(!2 3) #lobby · chat");
+    assert_eq!(alice.state.window.title, "(!2 3) #lobby · chat");
 }
 
 #[test]

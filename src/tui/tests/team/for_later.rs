@@ -114,10 +114,10 @@ fn even_noise_becomes_a_small_square_picture() {
 fn a_reminder_with_a_text_is_a_note_to_oneself_and_needs_an_account() {
     let mut alice = with_oncall_group(Vec::new()).holding(&["save"]);
     alice.submit("/remind 20m check");
-    assert!(alice.state.unsent.is_empty());
+    assert!(alice.state.outbox.entries.is_empty());
     alice.state.me.as_mut().unwrap().member = true;
     alice.submit("/remind tomorrow 10:00 check the replica");
-    let note = alice.state.unsent[0].clone();
+    let note = alice.state.outbox.entries[0].clone();
     assert_eq!((&*note.room, note.text()), ("@alice", "check the replica"));
     alice.acknowledge_in("@alice", &note.nonce, 1);
     assert!(alice.answer("save", json!({"type": "done"}))["remind_at"].is_number());
@@ -142,7 +142,7 @@ fn no_part_of_a_time_passes_for_the_text_of_a_reminder() {
         alice.state.me.as_mut().unwrap().member = true;
         alice.submit(&format!("/remind {typed}"));
         assert_eq!(
-            alice.state.unsent.first().map(|it| it.text()),
+            alice.state.outbox.entries.first().map(|it| it.text()),
             text,
             "{typed}"
         );

@@ -79,7 +79,7 @@ fn groups_are_listed_and_completed() {
 #[test]
 fn the_person_on_call_is_marked_in_the_list_and_named_for_a_mention_of_the_group() {
     let mut alice = in_lobby(vec![message(1, "bob", "@oncall the shop is down")]);
-    alice.state.size = (120, 24);
+    alice.state.window.size = (120, 24);
     let hand_over = |alice: &mut TestClient, rotates: bool| {
         let oncall = json!({"name": "oncall", "members": [named("alice")], "rotates": rotates});
         alice.hear(json!({"type": "groups", "groups": [oncall]}));

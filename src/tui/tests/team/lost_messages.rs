@@ -69,7 +69,8 @@ fn only_ones_own_are_sent_again_with_their_ids_and_not_as_replies_to_lost_ones()
     let sent = Vec::from_iter(
         alice
             .state
-            .unsent
+            .outbox
+            .entries
             .iter()
             .map(|it| (&it.nonce, json!(it.what))),
     );

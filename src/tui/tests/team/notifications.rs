@@ -13,7 +13,7 @@ fn member_with(fields: Value) -> TestClient {
         .holding(&["notify", "notify_target", "seen"])
         .started(Vec::new());
     alice.state.me.as_mut().unwrap().member = true;
-    alice.state.is_secure = true;
+    alice.state.connection.is_secure = true;
     alice.answer("notify", settings(fields));
     alice
 }
@@ -42,7 +42,7 @@ fn cases(kind: &str) -> Vec<Value> {
 /// Returns whether the bell rings for a message that is written now, while alice looks at another window.
 fn rings_for(alice: &mut TestClient, message: Message) -> bool {
     alice.wait(3);
-    alice.state.focused = false;
+    alice.state.window.has_focus = false;
     alice.take_effects();
     let ts = alice.state.now;
     alice.receive_message(Message { ts, ..message });

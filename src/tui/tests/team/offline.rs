@@ -212,7 +212,7 @@ fn a_message_written_before_the_first_session_is_not_sent_as_another_account() {
     alice.submit("db1 is down");
     alice.online_as("bob", "n1");
     assert_eq!(alice.sent_writes(), []);
-    assert!(alice.state.unsent[0].failed.is_some());
+    assert!(alice.state.outbox.entries[0].failed.is_some());
 }
 
 #[test]

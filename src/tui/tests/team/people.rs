@@ -83,7 +83,7 @@ fn reactions_and_ignoring_follow_a_new_name() {
 fn a_member_hands_the_keywords_of_the_device_to_the_node_once() {
     let mut alice = connected(&["lobby"]).holding(&["notify"]);
     alice.state.me.as_mut().unwrap().member = true;
-    alice.state.is_secure = true;
+    alice.state.connection.is_secure = true;
     alice.state.device.words = vec!["oncall".to_owned()];
     alice.counted(json!([]), 1);
 
@@ -103,7 +103,7 @@ fn a_member_hands_the_keywords_of_the_device_to_the_node_once() {
         json!({"type": "notify", "words": ["payments"], "ignore": [named("bob")], "stored": true}),
     );
     assert_eq!(*alice.state.me.as_ref().unwrap().words, ["payments"]);
-    assert!(alice.state.ignored.contains("bob"));
+    assert!(alice.state.filters.ignored.contains("bob"));
 }
 
 #[test]

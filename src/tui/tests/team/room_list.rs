@@ -13,7 +13,7 @@ fn with_60_rooms() -> TestClient {
     };
     let rooms = (1..=60).map(|n| entry(&format!("team-{n:02}"), counts(n).0, counts(n).1, None));
     alice.counted(Value::from_iter(rooms), 0);
-    alice.state.size = (90, 24);
+    alice.state.window.size = (90, 24);
     alice
 }
 
@@ -49,7 +49,7 @@ fn a_folded_section_keeps_the_shown_room_and_those_with_mentions() {
 #[test]
 fn tabs_count_the_mentions_that_they_have_no_space_for() {
     let mut alice = with_60_rooms();
-    alice.state.size = (80, 24);
+    alice.state.window.size = (80, 24);
     alice.state.rooms[1..11].iter_mut().for_each(|room| {
         room.unread = 1;
         room.mentions = 1;
@@ -64,10 +64,13 @@ fn the_rooms_that_only_this_device_had_muted_move_to_the_node_once() {
     let mut alice = in_team(&["lobby"])
         .holding(&["preferences"])
         .started(Vec::new());
-    alice.state.muted.insert("lobby".to_owned());
+    alice.state.filters.muted.insert("lobby".to_owned());
     alice.answer("preferences", muted(&["random"]));
     alice.refuse("preferences", "unavailable", "the disk is full");
-    assert_eq!(Vec::from_iter(&alice.state.muted), ["lobby", "random"]);
+    assert_eq!(
+        Vec::from_iter(&alice.state.filters.muted),
+        ["lobby", "random"]
+    );
     alice.wait(6);
     let request = alice.answer("preferences", muted(&["lobby", "random"]));
     assert_eq!(

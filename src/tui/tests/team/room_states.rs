@@ -5,7 +5,6 @@ use chat_protocol::server::ErrorFrame;
 use chat_protocol::{ErrorCode, Refusal};
 
 use super::*;
-use crate::model::event::Effect;
 
 /// Returns a client that shows `desgin`, with one message.
 fn in_desgin() -> TestClient {
@@ -23,10 +22,8 @@ fn room_state(room: &str, former: &[&str], archived: bool) -> Value {
 }
 
 fn saved_rooms(alice: &TestClient) -> Vec<String> {
-    match alice.state.save_rooms() {
-        Effect::KeepRooms(rooms) => rooms.iter().map(ToString::to_string).collect(),
-        other => panic!("{other:?}"),
-    }
+    let rooms = alice.state.rooms_to_save();
+    rooms.iter().map(ToString::to_string).collect()
 }
 
 #[test]
@@ -45,7 +42,7 @@ fn a_renamed_room_keeps_its_messages_its_draft_and_what_is_unsent() {
     ] {
         alice.sees(text);
     }
-    assert_eq!(alice.state.unsent[0].room, "design");
+    assert_eq!(alice.state.outbox.entries[0].room, "design");
     assert_eq!(saved_rooms(&alice), ["lobby", "design"]);
 }
 

@@ -22,7 +22,7 @@ fn written(lines: &[Value], first: u64) -> Vec<Message> {
 fn start() -> TestClient {
     let mut alice = with_oncall_group(written(&cases("before"), 1));
     alice.node.room("deploys");
-    alice.state.known_rooms.push("deploys".to_owned());
+    alice.state.room_list.names.push("deploys".to_owned());
     alice.holding(&[
         "conversation",
         "follow_thread",

@@ -59,7 +59,7 @@ fn the_pane_shows_the_thread_alone_and_replies_to_its_first_message() {
 #[test]
 fn on_a_wide_screen_the_room_goes_on_beside_its_thread_and_is_read() {
     let mut alice = with_thread();
-    alice.state.size = (140, 14);
+    alice.state.window.size = (140, 14);
     open_thread(&mut alice);
     alice.wait(2);
     alice.take_effects();
@@ -73,7 +73,7 @@ fn on_a_wide_screen_the_room_goes_on_beside_its_thread_and_is_read() {
 #[test]
 fn the_mouse_scrolls_the_room_beside_a_thread_and_returns_to_it() {
     let mut alice = with_thread();
-    alice.state.size = (140, 14);
+    alice.state.window.size = (140, 14);
     (4..30).for_each(|n| alice.receive_message(message(n, "ivo", &format!("line {n}"))));
     open_thread(&mut alice);
     alice.wheel(MouseEventKind::ScrollUp);

@@ -6,7 +6,7 @@ const CODE: &str = "7KQ2M4ZT5A3CP3X9Q8HD72NB4F";
 
 fn use_owner_code(client: &mut TestClient) {
     client.hold(&["ticket", "become_owner", "profile"]);
-    client.state.is_secure = true;
+    client.state.connection.is_secure = true;
     client.submit(&format!("/code {CODE}"));
     client.answer(
         "ticket",

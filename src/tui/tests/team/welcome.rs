@@ -13,11 +13,13 @@ fn the_teams_name_heads_the_rooms_and_is_in_the_title() {
     let mut alice = in_team(&["lobby"]).holding(&["team"]).started(Vec::new());
     alice.answer("team", acme());
     assert!(alice.screen().starts_with(" Acme"), "{}", alice.screen());
-    assert_eq!(alice.state.title, "#lobby · Acme");
+    assert_eq!(alice.state.window.title, "#lobby · Acme");
     alice.does_not_see("Set up your team");
 
     alice.hear(with(acme(), "name", json!("Acme\u{1b}[2J Labs")));
-    assert!(alice.state.title.ends_with("Labs") && !alice.state.title.contains('\u{1b}'));
+    assert!(
+        alice.state.window.title.ends_with("Labs") && !alice.state.window.title.contains('\u{1b}')
+    );
 }
 
 #[test]
@@ -51,7 +53,7 @@ fn an_administrator_is_warned_of_an_open_chat_once() {
 #[test]
 fn an_invited_person_who_types_a_full_name_gets_a_proposal_and_keeps_the_full_name() {
     let mut client = TestClient::new(80, 24).holding(&["profile"]);
-    client.state.ticket = Some(TicketCode::parse("K7QF2M4Z").unwrap());
+    client.state.sign_in.ticket = Some(TicketCode::parse("K7QF2M4Z").unwrap());
     client.state.ask_name("", "Your name");
     client.submit("Noor Haddad");
     let screen = client.screen();

@@ -46,7 +46,7 @@ pub fn draw(state: &State, about: &Detail, area: Rect, buffer: &mut Buffer) {
 
 /// Returns how many rows the details can be scrolled down.
 pub fn last_row(state: &State, about: &Detail) -> usize {
-    let (columns, rows) = state.size;
+    let (columns, rows) = state.window.size;
     let screen = Rect::new(0, 0, columns, rows);
     let body = super::pane_layout(state, screen).body;
     let lines = lines(state, about, usize::from(columns)).len();

@@ -94,7 +94,7 @@ fn missing_reason(state: &State) -> Option<String> {
         return None;
     }
     if state.is_online() && state.me.as_ref().is_some_and(|me| !me.admin) {
-        let node = match &state.link {
+        let node = match &state.connection.status {
             ConnectionState::Online { node, .. } => node.as_str(),
             ConnectionState::NeedsName
             | ConnectionState::Connecting { .. }
