@@ -20,7 +20,7 @@ use crate::writing::{outbox, sending};
 /// Maximum number of similar emoji to suggest if the typed name is unknown.
 const SUGGESTIONS_MAX: usize = 3;
 
-/// Handles `/forward ROOM`. A name without a sign is a room, as for `/join`.
+/// Handles `/forward ROOM` and `/forward @NAME`.
 pub(super) fn forward(state: &mut State, arguments: &str) -> Outcome {
     if arguments.is_empty() || arguments.contains(',') {
         return reject("where to? /forward ROOM, or /forward @NAME");
@@ -31,14 +31,28 @@ pub(super) fn forward(state: &mut State, arguments: &str) -> Outcome {
     if message.text.is_none() {
         return Err("this message was deleted".to_owned());
     }
-    let place = if arguments.starts_with(['#', '&', '@']) {
-        arguments.to_owned()
-    } else {
-        format!("#{arguments}")
-    };
+    let place = place_with_sign(state, arguments)?;
     rooms::message(state, &place)?;
     forwarding::put_into_composer(state, &message);
     Ok(())
+}
+
+/// A name without a sign is the user's room with exactly that name, or else the person.
+fn place_with_sign(state: &State, name: &str) -> Result<String, String> {
+    if name.starts_with(['#', '&', '@']) {
+        return Ok(name.to_owned());
+    }
+    let mut places = ["#", "&"].into_iter().map(|sign| format!("{sign}{name}"));
+    if let Some(room) = places.find(|room| rooms::find_open_room(state, room).is_ok()) {
+        return Ok(room);
+    }
+    let person = format!("@{name}");
+    if state.directory.find(name).is_some() || rooms::find_open_room(state, &person).is_ok() {
+        return Ok(person);
+    }
+    Err(format!(
+        "you are not in #{name}; for a person, write /forward {person}"
+    ))
 }
 
 /// Handles `/me`, with which users say what they are doing: others read `/me waves` as "alice *waves*".

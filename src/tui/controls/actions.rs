@@ -31,6 +31,7 @@ pub(crate) fn perform(state: &mut State, action: Action) {
 }
 
 fn try_to_perform(state: &mut State, action: Action) -> Outcome {
+    super::settling::check(state, action)?;
     match action {
         Action::Send => submit(state),
         Action::Resend => attaching::resend(state),

@@ -9,6 +9,7 @@ pub(super) mod message_actions;
 pub(super) mod panel;
 pub(super) mod removing;
 pub mod selection;
+pub(super) mod settling;
 mod submit;
 pub mod switcher;
 mod switcher_list;

@@ -3,7 +3,9 @@
 use chat_protocol::server::RoomInfo;
 use chat_protocol::slash_commands::TerminalCommand;
 
-use crate::dialogs::switcher::{ENTRIES_MAX, entry, find_places, rank_matches, show};
+use crate::dialogs::switcher::{
+    ENTRIES_MAX, entry, find_places, is_exact_name, rank_matches, show,
+};
 use crate::input::keys::{Action, HelpSection};
 use crate::layout;
 use crate::model::state::{Overlay, State};
@@ -94,8 +96,12 @@ fn find_entries(state: &State, line: &str, others: &[RoomInfo]) -> Vec<SwitcherE
         let (called, others): (Vec<SwitcherEntry>, Vec<SwitcherEntry>) = slash_commands()
             .into_iter()
             .partition(|entry| is_typed_command(entry, wanted));
-        // A command comes first if the user has typed its full name or alias.
-        found.splice(0..0, called);
+        // A command whose full name or alias the user has typed comes first, except after a place with that name.
+        let exact = found
+            .iter()
+            .take_while(|entry| is_exact_name(entry, wanted))
+            .count();
+        found.splice(exact..exact, called);
         all.extend(others);
         found.extend(rank_matches(all, &query));
     }

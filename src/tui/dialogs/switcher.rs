@@ -59,7 +59,7 @@ pub fn find_places(state: &State, wanted: &str, others: &[RoomInfo]) -> Vec<Swit
         .iter()
         .find(|candidate| Some(&candidate.label) == nearest.as_ref())
         .cloned();
-    let mut found = rank_matches(all, &query);
+    let mut found = rank_places(all, wanted);
     found.extend(by_full_name(state, wanted, &found));
     // In a large chat, a word without a sign may be the name of a person who is not loaded yet.
     let may_be_person =
@@ -104,20 +104,32 @@ fn with_several(state: &State, picked: &str, last: &str) -> Vec<SwitcherEntry> {
     let others = others
         .map(|(uid, name, presence)| person_entry(state, uid, name, presence))
         .collect();
-    let found = rank_matches(others, &FuzzyQuery::new(last))
-        .into_iter()
-        .map(|other| {
-            let names = format!(
-                "{}, {}",
-                picked.join(", "),
-                other.label.trim_start_matches('@')
-            );
-            SwitcherEntry {
-                note: "talk to these people".to_owned(),
-                ..entry(EntryTarget::Person(names.replace(' ', "")), &names)
-            }
-        });
+    let found = rank_places(others, last).into_iter().map(|other| {
+        let names = format!(
+            "{}, {}",
+            picked.join(", "),
+            other.label.trim_start_matches('@')
+        );
+        SwitcherEntry {
+            note: "talk to these people".to_owned(),
+            ..entry(EntryTarget::Person(names.replace(' ', "")), &names)
+        }
+    });
     found.collect()
+}
+
+/// Like [`rank_matches`], for rooms and people. An exact name beats every score.
+fn rank_places(all: Vec<SwitcherEntry>, typed: &str) -> Vec<SwitcherEntry> {
+    let mut found = rank_matches(all, &FuzzyQuery::new(typed));
+    found.sort_by_key(|entry| !is_exact_name(entry, typed));
+    found
+}
+
+/// Returns whether the typed text is the whole name of a room or a person, in any case, with or without its sign.
+pub fn is_exact_name(entry: &SwitcherEntry, typed: &str) -> bool {
+    let label = entry.label.to_lowercase();
+    let typed = typed.trim().to_lowercase();
+    label == typed || label.strip_prefix(['#', '&', '@']) == Some(typed.as_str())
 }
 
 /// Returns the entries that match, the best first. Among entries with the same score, a shorter label comes first.

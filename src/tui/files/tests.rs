@@ -311,7 +311,7 @@ fn the_list_of_files_saves_and_shows_them() {
 fn a_forwarded_message_waits_in_the_other_composer_with_copies_of_its_files() {
     let mut alice = TestClient::in_lobby(80, 24, vec![with_files(1, "bob")]);
     alice.submit("/forward nowhere");
-    assert!(alice.screen().contains("you are not in nowhere"));
+    assert!(alice.screen().contains("you are not in #nowhere"));
     alice.state.composer_mut().set_text("");
     alice.submit("/forward @bob");
     assert_eq!(

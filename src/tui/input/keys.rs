@@ -5,7 +5,7 @@ use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 
 use super::key::{Key, alt, ctrl, ctrl_code, plain, shift};
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Action {
     Send,
     /// An edit of the text in the composer or in another text field.
@@ -111,7 +111,7 @@ impl Action {
 }
 
 /// An edit of a text, or a movement of its cursor.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum TextEdit {
     NewLine,
     Left,
@@ -132,7 +132,7 @@ pub enum TextEdit {
 }
 
 /// An action in the monitor, the pane with the nodes' statistics.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum MonitorAction {
     Up,
     Down,
@@ -150,7 +150,7 @@ pub enum MonitorAction {
 }
 
 /// An action in a list with a selected entry.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ListAction {
     Up,
     Down,
@@ -161,7 +161,7 @@ pub enum ListAction {
 }
 
 /// An action on the selected message, or a move to another message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum MessageAction {
     /// Selects the message above.
     Up,

@@ -12,6 +12,7 @@ pub(crate) mod held_back;
 pub(crate) mod ignored;
 pub(crate) mod message_list;
 pub(crate) mod monitor;
+pub(crate) mod moving_target;
 pub(crate) mod offline_copy;
 pub(crate) mod outcome;
 pub(crate) mod panel;

@@ -1,6 +1,7 @@
 //! Tests the client in a team: unread counts, members, threads, pins and links.
 
 mod catching_up;
+mod choosing;
 mod commands_table;
 mod failed_requests;
 mod folded_replies;

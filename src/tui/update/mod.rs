@@ -34,7 +34,7 @@ use super::input::keys::{Action, ListAction, typed};
 use super::model::event::{Effect, TuiEvent};
 use crate::commands;
 use crate::controls::typing;
-use crate::controls::{back, message_actions, panel, removing, switcher};
+use crate::controls::{back, message_actions, panel, removing, settling, switcher};
 use crate::dialogs::{password_prompt, reaction_picker, search};
 use crate::files::{attaching, opening, uploading};
 use crate::model::files::FileEvent;
@@ -184,6 +184,7 @@ fn follow_up(state: &mut State, is_frequent: bool) {
     replies::fold(state);
     refresh::request_page(state);
     commands::hold_target(state);
+    settling::follow_up(state);
     on_screen::follow_up(state);
     read_marker::mark_read(state);
     marks::remember(state);

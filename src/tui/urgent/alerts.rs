@@ -107,6 +107,14 @@ pub fn origin(state: &State, urgent: &UrgentMessage) -> String {
     }
 }
 
+/// Returns the page that is shown above the room, or else one in the room that the user may acknowledge.
+pub fn shown_page(state: &State) -> Option<&UrgentMessage> {
+    state
+        .awaiting_me()
+        .chain(state.offered_in_shown_room())
+        .next()
+}
+
 /// Acknowledges this message, or else the one that is shown above the room.
 pub fn acknowledge(state: &mut State, id: Option<MessageId>) -> Outcome {
     acknowledge_among(state, id, 0)
@@ -126,10 +134,7 @@ fn acknowledge_among(state: &mut State, id: Option<MessageId>, others: usize) ->
         Some(id) => state
             .urgent_message(id)
             .filter(|urgent| state.is_awaited_by(urgent) || urgent.may_acknowledge == Some(true)),
-        None => state
-            .awaiting_me()
-            .chain(state.offered_in_shown_room())
-            .next(),
+        None => shown_page(state),
     };
     // A client that has started without a server knows an urgent message only by its sign.
     let copied = id

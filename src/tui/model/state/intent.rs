@@ -7,12 +7,15 @@ use chat_protocol::{MessageId, Ts};
 use super::State;
 use crate::input::keys::Action;
 use crate::model::files::uploads::Place;
+use crate::model::moving_target::MovingTarget;
 use crate::model::outcome::Outcome;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Intent {
     /// Set while the user types a command.
     pub command: Option<CommandTargets>,
+    /// The messages on which the keys act that choose their target themselves.
+    pub key_targets: HashMap<Action, MovingTarget<MessageId>>,
     /// The removal that waits for the confirming key.
     pub removal: Option<(Removal, MessageId)>,
     /// The letters that an open list has taken as keys, and the time of the last one. They may begin a sentence.
