@@ -227,10 +227,16 @@ pub(super) fn react(state: &mut State, arguments: &str) -> Outcome {
     // reaction.
     let is_there = message.reactions.contains_key(arguments);
     let there = is_there.then(|| arguments.to_owned());
-    match there.or_else(|| emoji::parse(arguments)) {
-        Some(emoji) => sending::react(state, message.id.clone(), emoji),
-        None => reject(unknown_emoji(arguments)),
+    let emoji = there.or_else(|| emoji::parse(arguments));
+    let emoji = emoji.ok_or_else(|| unknown_emoji(arguments))?;
+    if let Some(effect) = state.reaction_effect(message, &emoji) {
+        let question = format!("{emoji} {effect}: Enter again does it");
+        if state.intent.to_confirm.replace(question.clone()).as_ref() != Some(&question) {
+            return reject(question);
+        }
     }
+    state.intent.to_confirm = None;
+    sending::react(state, id, emoji)
 }
 
 pub(super) fn file(state: &mut State, arguments: &str) -> Outcome {

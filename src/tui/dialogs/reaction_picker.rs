@@ -129,6 +129,7 @@ impl ReactionPicker {
                 name: name.to_owned(),
                 count: names.map_or(0, Vec::len),
                 mine: names.zip(me).is_some_and(|(names, me)| names.contains(me)),
+                effect: message.and_then(|message| state.reaction_effect(message, emoji)),
             }
         };
         let named = |emoji: &str| offer(emoji, emoji::name_of(emoji).unwrap_or_default());
@@ -170,7 +171,8 @@ fn find(state: &mut State) {
     state.overlay = overlay;
 }
 
-/// Accepts an emoji as soon as the user has typed its name between two colons.
+/// Accepts an emoji as soon as the user has typed its name between two colons. One that does more than react is only
+/// selected, so that the user reads what it does.
 fn accept_typed_name(state: &mut State) {
     let Overlay::Reactions(over) = &mut state.overlay else {
         return;
@@ -185,7 +187,9 @@ fn accept_typed_name(state: &mut State) {
     let mut offers = over.list.found.iter();
     if let Some(at) = offers.position(|offer| offer.emoji == emoji) {
         over.list.at = at;
-        accept(state);
+        if over.list.found[at].effect.is_none() {
+            accept(state);
+        }
     }
 }
 

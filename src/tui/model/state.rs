@@ -45,6 +45,7 @@ pub(crate) mod offline;
 mod outbox;
 mod permissions;
 pub(crate) mod personal;
+mod reaction_effects;
 mod read_markers;
 pub(crate) mod requests;
 pub(crate) mod room_list;

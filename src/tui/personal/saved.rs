@@ -10,7 +10,8 @@ use crate::model::state::State;
 use crate::model::state::intent::Removal;
 use crate::writing::{outbox, sending};
 
-/// Saves a message, or forgets it if it is saved. Only the node's list tells which.
+/// Saves a message, or forgets it if it is saved. Only the node's list tells which. A reminder is never cancelled
+/// without a question.
 pub fn toggle(state: &mut State, id: MessageId) -> Outcome {
     // On a selected message, a plain letter does this.
     let asks = state.selection.is_some();
@@ -20,12 +21,17 @@ pub fn toggle(state: &mut State, id: MessageId) -> Outcome {
 fn toggle_from(state: &mut State, id: MessageId, asks: bool, asked: request::Saved) -> Outcome {
     state.ask_node(asked.clone()).then(move |state, page| {
         let done = "saved for later; /saved lists it";
-        let is_saved = page.entries.iter().any(|entry| entry.message.id == id);
-        match asked.after(&page) {
-            _ if is_saved && asks => state.ask_to_remove(Removal::Saved, id),
-            _ if is_saved => forget(state, id),
-            Some(next) => toggle_from(state, id, asks, next),
-            None => save(state, id, true, None, done.to_owned()),
+        let entry = page.entries.iter().find(|entry| entry.message.id == id);
+        match (entry.map(|entry| entry.remind_at), asked.after(&page)) {
+            (Some(_), _) if asks => state.ask_to_remove(Removal::Saved, id),
+            (Some(Some(at)), _) => {
+                let saved = reminder_text(state, at);
+                state.show_flash(format!("already {saved}; remove it in /saved"));
+                Ok(())
+            }
+            (Some(None), _) => forget(state, id),
+            (None, Some(next)) => toggle_from(state, id, asks, next),
+            (None, None) => save(state, id, true, None, done.to_owned()),
         }
     })
 }

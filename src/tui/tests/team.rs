@@ -15,6 +15,7 @@ mod missed_mentions;
 mod notifications;
 mod offline;
 mod people;
+mod reaction_effects;
 mod reading_on;
 mod room_list;
 mod room_states;

@@ -43,11 +43,14 @@ fn row(
     };
     let emoji = pad(&offer.emoji, EMOJI_CELLS);
     let count = match (offer.count, offer.mine) {
+        _ if offer.effect.is_some() => String::new(),
         (0, _) => String::new(),
         (count, false) => format!(" {count}"),
         (_, true) => " removes yours".to_owned(),
     };
-    let name = if offer.name.is_empty() {
+    let name = if let Some(effect) = offer.effect {
+        effect.to_owned()
+    } else if offer.name.is_empty() {
         String::new()
     } else {
         format!(":{}:", sanitize_text(&offer.name, false))

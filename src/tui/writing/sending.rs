@@ -130,11 +130,10 @@ pub fn delete(state: &mut State, id: MessageId) -> Outcome {
 /// the reaction instead.
 pub fn react(state: &mut State, id: MessageId, emoji: String) -> Outcome {
     let message = room_message(state, &id).ok_or("there is no such message here")?;
-    let me = state.me.as_ref().map(|me| &me.name);
-    let names = message.reactions.get(&emoji);
-    let stored = names.zip(me).is_some_and(|(names, me)| names.contains(me));
-    let on = !unsent::pending_reaction(state, &id, &emoji).unwrap_or(stored);
-    if on {
+    let on = !state.has_reacted(message, &emoji);
+    if let Some(effect) = state.reaction_effect(message, &emoji) {
+        state.show_flash(format!("{emoji} {effect}"));
+    } else if on {
         state.device.remember_emoji(&emoji);
     }
     changes::submit(state, OutboxChange::React { id, emoji, on })

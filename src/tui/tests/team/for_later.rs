@@ -148,3 +148,41 @@ fn no_part_of_a_time_passes_for_the_text_of_a_reminder() {
         );
     }
 }
+
+#[test]
+fn saving_never_cancels_a_reminder() {
+    let table: Value =
+        serde_json::from_str(include_str!("../../../../tests/cases/saving.json")).unwrap();
+    for case in table["cases"].as_array().unwrap() {
+        let mut alice = with_oncall_group(vec![review()]).holding(&["saved", "save"]);
+        let before = case["before"].as_str().unwrap();
+        let entry = json!({"message": review(), "saved_at": 5});
+        let entries = match before {
+            "unsaved" => json!([]),
+            "saved" => json!([entry]),
+            _ => json!([with(entry, "remind_at", json!(message(600, "bob", "").ts))]),
+        };
+        alice.submit(case["line"].as_str().unwrap());
+        if case["later_saved"].is_number() {
+            alice.answer("saved", with(saved(json!([])), "next", json!(9)));
+        }
+        if let Some(request) = alice.request("saved") {
+            alice.hear(with(saved(entries), "re", request["re"].clone()));
+        }
+        let change = alice.request("save");
+        let after = match &change {
+            None => before,
+            Some(change) if change["on"] == false => "unsaved",
+            Some(change) if change["remind_at"].is_null() => "saved",
+            Some(_) => "reminder",
+        };
+        assert_eq!(after, case["after"], "{case}");
+        if let Some(change) = change {
+            alice.hear(json!({"type": "done", "re": change["re"]}));
+        }
+        assert!(
+            alice.flash().contains(case["says"].as_str().unwrap()),
+            "{case}"
+        );
+    }
+}
