@@ -51,15 +51,8 @@ pub(crate) fn follow_up(state: &mut State) {
         return;
     }
     reader::restore(room, visit.position);
-    // Messages above the place may have become unread since. As after a jump, they stay so.
-    let skips_unread = match (room.count.oldest(), room.top_item()) {
-        (Some(first), Some(top)) => first.ts < top.ts,
-        _ => false,
-    };
-    let jumped_to = visit.jumped_to.or(visit.anchor.filter(|_| skips_unread));
     room.count.opening = Opening::Due;
-    room.count.has_jumped = jumped_to.is_some();
-    if let Some(id) = jumped_to {
+    if let Some(id) = visit.jumped_to {
         reader::mark(room, id);
     }
     if let Some((root, position)) = visit.thread {

@@ -38,6 +38,7 @@ pub fn perform(state: &mut State, message_action: MessageAction) -> Outcome {
                 reader::seek(state, Destination::NewestMessage);
                 return Ok(());
             }
+            reader::note_jump(state);
             move_by(state, false, usize::MAX);
         }
         MessageAction::PageUp => move_page(state, true),

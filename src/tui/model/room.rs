@@ -334,7 +334,14 @@ impl TuiRoom {
         }
     }
 
+    /// Jumps to the newest message. The unread messages that this skips stay unread.
     pub fn scroll_to_newest(&mut self) {
+        self.count.has_jumped |= self.position != ScrollPosition::Newest;
+        self.reach_newest();
+    }
+
+    /// Lets the view follow new messages, after the user has scrolled to the end.
+    pub fn reach_newest(&mut self) {
         self.position = ScrollPosition::Newest;
         self.new_below = 0;
         self.found = None;

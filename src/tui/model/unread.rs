@@ -35,7 +35,8 @@ pub(crate) struct UnreadCount {
     /// Whether the user has marked the room as unread. Looking at it then does not mark it as read.
     pub is_marked: bool,
     pub opening: Opening,
-    /// Whether the user has jumped to a message, and may have passed unread ones on the way.
+    /// Whether the view has jumped, and may have skipped unread messages. Nothing more counts as read until the screen
+    /// reaches back to the first of them.
     pub has_jumped: bool,
     /// The last message up to which the client has reported a part of the room as read.
     pub read_up_to: Option<Ts>,

@@ -144,7 +144,7 @@ pub fn count_after(state: &State, room: &TuiRoom, last: &ItemPosition) -> u32 {
     }
 }
 
-fn can_be_unread(state: &State, message: &Message) -> bool {
+pub(super) fn can_be_unread(state: &State, message: &Message) -> bool {
     !message.deleted
         && !state.is_me(&message.uid)
         && !state.filters.ignored.hides(&message.uid, &message.from)

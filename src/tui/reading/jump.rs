@@ -95,10 +95,18 @@ fn show_if_loaded(state: &mut State, at: usize, id: &MessageId) -> bool {
     true
 }
 
-/// Scrolls to the first unread message, or to the one that was so when the user opened the room.
+/// Scrolls to the first unread message of the open thread or else of the room, or to the one that was so when the user
+/// opened the room.
 pub fn to_first_unread(state: &mut State) {
     navigation::remember_place(state);
+    if let Some(place) = state.first_unread_reply().cloned() {
+        reader::scroll_to(state, &place);
+        return;
+    }
     state.close_thread();
+    if state.skipped_unread() > 0 && navigation::reopen_at_unread(state) {
+        return;
+    }
     let Some(room) = state.room() else {
         return;
     };

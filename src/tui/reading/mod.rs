@@ -12,5 +12,6 @@ pub(super) mod reader;
 pub(super) mod refresh;
 pub(super) mod replies;
 pub(crate) mod selection;
+mod skipped;
 pub(super) mod unread;
 pub(super) mod visibility;

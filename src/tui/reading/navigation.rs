@@ -32,10 +32,10 @@ pub fn show_room(state: &mut State, at: usize) {
         left.count.opening = Opening::Due;
         left.count.read_up_to = None;
         // The room opens at its first unread message again.
-        let has_jumped = std::mem::take(&mut left.count.has_jumped) && left.found.is_some();
-        if std::mem::take(&mut left.count.is_marked) || has_jumped {
-            left.scroll_to_newest();
+        if std::mem::take(&mut left.count.is_marked) || left.count.has_jumped {
+            left.reach_newest();
         }
+        left.count.has_jumped = false;
         reader::forget_found(left);
         left.typing_sent = None;
         state.shown_before = Some(left.name.clone());

@@ -5,7 +5,7 @@ use std::time::Duration;
 use chat_protocol::requests::TypedRequest;
 use chat_protocol::{MessageId, Ts, request};
 
-use super::visibility;
+use super::{skipped, visibility};
 use crate::model::room::ScrollPosition;
 use crate::model::selection::MessageTarget;
 use crate::model::state::State;
@@ -17,7 +17,8 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The client calls this after each event.
 pub fn follow_up(state: &mut State) {
-    let checked = state.personal.screen_checked_at;
+    skipped::end_jump_if_all_read(state);
+    let checked = state.read_markers.screen_checked_at;
     if checked.is_none_or(|at| !at.is_within_last(CHECK_INTERVAL, state.now)) {
         report(state);
     }
@@ -25,7 +26,11 @@ pub fn follow_up(state: &mut State) {
 
 /// Tells the node up to which message the screen shows the room or the thread, if that is further than before.
 pub fn report(state: &mut State) {
-    if !state.has_node() || !visibility::is_watching(state) {
+    if !visibility::is_watching(state) {
+        return;
+    }
+    skipped::end_jump_if_reached(state);
+    if !state.has_node() || state.room().is_some_and(|room| room.count.has_jumped) {
         return;
     }
     if state.thread.is_some() {
@@ -37,9 +42,7 @@ pub fn report(state: &mut State) {
 
 /// Reads the message alone to which the user has jumped in the room at index `at`.
 pub fn jumped(state: &mut State, at: usize, id: &MessageId) {
-    let room = &mut state.rooms[at];
-    room.count.has_jumped = true;
-    state.personal.screen_checked_at = None;
+    let room = &state.rooms[at];
     let has_unread_thread = state
         .attention
         .unread_threads
@@ -57,24 +60,18 @@ fn read_room(state: &mut State) {
     else {
         return;
     };
-    let has_jumped = room.count.has_jumped && room.found.is_some();
     let Some(oldest) = room.count.oldest() else {
-        state.rooms[state.active].count.has_jumped = false;
         return;
     };
-    let is_midway = room.position != ScrollPosition::Newest || has_jumped;
+    let is_midway = room.position != ScrollPosition::Newest;
     if !is_midway || room.count.opening != Opening::Done || room.holes {
         return;
     }
     let shown = look(state);
-    let (Some((_, top)), Some((id, bottom))) = (shown.first(), shown.last()) else {
+    let Some((id, bottom)) = shown.last() else {
         return;
     };
-    if has_jumped && oldest.ts < *top {
-        return;
-    }
     let room = &mut state.rooms[state.active];
-    room.count.has_jumped = false;
     if *bottom < oldest.ts || room.count.read_up_to >= Some(*bottom) {
         return;
     }
@@ -118,7 +115,7 @@ fn read_thread(state: &mut State) {
 
 /// Returns the messages that the screen shows in full, from the top down.
 fn look(state: &mut State) -> Vec<(MessageId, Ts)> {
-    state.personal.screen_checked_at = Some(state.now);
+    state.read_markers.screen_checked_at = Some(state.now);
     let Some(view) = timeline_view(state) else {
         return Vec::new();
     };

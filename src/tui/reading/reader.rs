@@ -1,4 +1,4 @@
-//! Scrolls the shown room. Only this module and `TuiRoom::scroll_to_newest` change a room's `position`, `found` and
+//! Scrolls the shown room. Only this module and the methods of `TuiRoom` change a room's `position`, `found` and
 //! `new_below`, and the state's `destination`. [`scrolling`](crate::rows::scrolling) computes the
 //! positions.
 //!
@@ -17,9 +17,10 @@ use crate::rows::screen::{message_rows, room_beside_thread, timeline_view, view_
 use crate::rows::scrolling::position_at;
 use crate::rows::timeline_view::TimelineView;
 
-/// Scrolls to the newest message, and requests it if it is not loaded.
+/// Jumps to the newest message, and requests it if it is not loaded.
 pub fn to_newest(state: &mut State) {
     stop_seeking(state);
+    note_jump(state);
     let Some(room) = state.room_mut() else {
         return;
     };
@@ -27,6 +28,14 @@ pub fn to_newest(state: &mut State) {
     room.count.opening = Opening::Done;
     room.timeline.reset_skipped();
     prefetch(state);
+}
+
+/// Notes that the view of the shown room or thread jumps, so that the unread messages that it skips stay unread.
+pub(crate) fn note_jump(state: &mut State) {
+    state.read_markers.screen_checked_at = None;
+    if let Some(room) = state.room_mut() {
+        room.count.has_jumped = true;
+    }
 }
 
 /// Scrolls through the room's messages by this many rows; negative is up.
@@ -55,7 +64,7 @@ pub(crate) fn scroll_beside_thread(state: &mut State, rows: isize) {
     };
     let room = &mut state.rooms[state.active];
     match position {
-        ScrollPosition::Newest => room.scroll_to_newest(),
+        ScrollPosition::Newest => room.reach_newest(),
         ScrollPosition::At { .. } => room.position = position,
     }
     // Pages are requested for the shown room.
@@ -85,8 +94,9 @@ pub(crate) fn put_row_at_top(room: &mut TuiRoom, place: &ItemPosition, row: usiz
 
 /// Returns to a position that the room had before.
 pub(crate) fn restore(room: &mut TuiRoom, position: ScrollPosition) {
-    room.scroll_to_newest();
+    room.reach_newest();
     room.position = position;
+    room.count.has_jumped = true;
 }
 
 /// Scrolls only as far as necessary to show this message.
@@ -101,6 +111,7 @@ pub fn pin(state: &mut State) -> Option<ScrollPosition> {
 
 /// Scrolls to a message to which the user has jumped, with some rows above it for context, and marks the message.
 pub fn show_found(state: &mut State, id: &MessageId, place: &ItemPosition) {
+    note_jump(state);
     let Some(room) = state.room_mut() else { return };
     put_at_top(room, place);
     let above = isize::try_from(message_rows(state) / 3).unwrap_or(0);
@@ -173,7 +184,7 @@ fn move_view(
     let position = compute(&timeline_view(state)?)?;
     let room = state.room_mut()?;
     match position {
-        ScrollPosition::Newest => room.scroll_to_newest(),
+        ScrollPosition::Newest => room.reach_newest(),
         ScrollPosition::At { .. } => room.position = position.clone(),
     }
     Some(position)

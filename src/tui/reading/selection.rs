@@ -64,7 +64,7 @@ fn leave_marking(state: &mut State, target: Option<MessageTarget>) {
     leave(state);
     match (state.room_mut(), target) {
         (Some(room), Some(MessageTarget::Post(id))) => reader::mark(room, id),
-        // After a jump, the mark also keeps the skipped messages unread.
+        // After a jump, the mark keeps the view from returning to the first unread message.
         (Some(room), _) if !room.count.has_jumped => reader::forget_found(room),
         _ => {}
     }

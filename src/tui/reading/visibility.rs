@@ -17,7 +17,7 @@ pub fn is_reading(state: &State, at: usize) -> bool {
                 && !room.count.is_marked
                 && room.details.copied_until.is_none()
                 && (state.has_node() || room.unread_not_loaded() == 0)
-                && !(room.count.has_jumped && room.found.is_some())
+                && !room.count.has_jumped
         })
 }
 

@@ -16,6 +16,7 @@ mod notifications;
 mod offline;
 mod people;
 mod reaction_effects;
+mod reading_cases;
 mod reading_on;
 mod room_list;
 mod room_states;

@@ -12,7 +12,7 @@ use crate::rows::screen::{page_rows, timeline_view};
 
 /// Goes to the next screen of this room or thread, then to mentions and direct messages, followed threads, and other rooms.
 pub fn show(state: &mut State) {
-    state.personal.screen_checked_at = None;
+    state.read_markers.screen_checked_at = None;
     let has_moved = match state.thread {
         Some(_) => continue_thread(state),
         None => continue_room(state),
@@ -58,7 +58,7 @@ fn continue_room(state: &mut State) -> bool {
     else {
         return false;
     };
-    let has_jumped = room.count.has_jumped && room.found.is_some();
+    let has_jumped = room.count.has_jumped;
     if room.position == ScrollPosition::Newest && !has_jumped {
         return false;
     }
@@ -80,7 +80,8 @@ fn continue_thread(state: &mut State) -> bool {
     else {
         return false;
     };
-    if pane.room.position == ScrollPosition::Newest {
+    let has_jumped = pane.room.count.has_jumped;
+    if pane.room.position == ScrollPosition::Newest && !has_jumped {
         // A thread that is still loading has shown nothing yet.
         if pane.reload_at.is_none() && !pane.room.holes {
             state.attention.passed_replies.push(first);
@@ -88,7 +89,7 @@ fn continue_thread(state: &mut State) -> bool {
         return false;
     }
     match pane.room.timeline.position(&first).cloned() {
-        Some(place) if !has_reached(state, Some(place.ts)) => {
+        Some(place) if has_jumped || !has_reached(state, Some(place.ts)) => {
             reader::scroll_to(state, &place);
             true
         }

@@ -99,6 +99,7 @@ pub fn follow_up(state: &mut State) {
     if let Some(pane) = &state.thread
         && pane.room.position == ScrollPosition::Newest
         && !pane.room.holes
+        && !pane.room.count.has_jumped
         && visibility::is_watching(state)
         && let (Some(newest), Some(room)) = (
             pane.room.timeline.newest_ts(),
@@ -278,7 +279,7 @@ fn apply_page(
 
 /// Scrolls to where the user has gone back or jumped, or else to the first unread reply.
 fn show_start(state: &mut State) {
-    state.personal.screen_checked_at = None;
+    state.read_markers.screen_checked_at = None;
     if let Some(pane) = state.thread.as_deref_mut()
         && let Some(position) = pane.resume_at.take()
     {

@@ -12,7 +12,7 @@ use crate::model::panel::PanelInput;
 use crate::model::room::TuiRoom;
 use crate::model::selection::MessageTarget;
 use crate::model::state::{Overlay, State, flash};
-use crate::reading::{navigation, read_marker, reader, selection};
+use crate::reading::{jump, navigation, read_marker, reader, selection};
 use crate::rooms::links;
 use crate::rooms::list::{self, ListRow};
 use crate::rows::screen;
@@ -180,12 +180,12 @@ fn click_without_dialog(state: &mut State, mouse: &MouseEvent, at: Cell) {
         selection::leave(state);
         return;
     }
-    if parts.notice.contains(at)
-        && state
-            .room()
-            .is_some_and(|room| room.new_below > 0 || room.unread > 0)
-    {
-        reader::to_newest(state);
+    if let Some(room) = state.room().filter(|_| parts.notice.contains(at)) {
+        if room.top_item().is_none() && state.skipped_unread() > 0 {
+            jump::to_first_unread(state);
+        } else if room.new_below > 0 || room.unread > 0 {
+            reader::to_newest(state);
+        }
     }
 }
 

@@ -230,9 +230,21 @@ fn unread_below(state: &State, room: &TuiRoom) -> u32 {
 
 fn new_below_text(state: &State, room: &TuiRoom, key: &str) -> String {
     match (unread_below(state, room), &room.position) {
-        (0, ScrollPosition::Newest) => String::new(),
+        (0, ScrollPosition::Newest) => skipped_text(state),
         (0, ScrollPosition::At { .. }) => format!("{key}: newest ↓"),
         (count, _) => format!("{} new ↓ ({key})", unread_label(count, 0, false)),
+    }
+}
+
+/// Points to the unread messages that a jump to the end has skipped.
+fn skipped_text(state: &State) -> String {
+    match state.skipped_unread() {
+        0 => String::new(),
+        count => format!(
+            "{} unread ↑ ({})",
+            unread_label(count, 0, false),
+            key_of(state, Action::FirstUnread)
+        ),
     }
 }
 

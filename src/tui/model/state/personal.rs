@@ -13,8 +13,6 @@ pub(crate) struct Personal {
     pub has_preferences: bool,
     /// When sending a muted room has last failed, so that the next attempt waits.
     pub muting_failed_at: Option<Ts>,
-    /// When the client has last looked which messages are on the screen.
-    pub screen_checked_at: Option<Ts>,
     /// The places to which the user can go back, the last one last.
     pub visits: Vec<Visit>,
     /// The place to which the user is going back, until its messages have loaded.
@@ -28,7 +26,7 @@ pub(crate) struct Visit {
     pub position: ScrollPosition,
     /// A message at that position, by which the client can load it again.
     pub anchor: Option<MessageId>,
-    /// The message to which the user had jumped past unread ones. Going back must not read those either.
+    /// The message to which the user had jumped past unread ones. Going back marks it again.
     pub jumped_to: Option<MessageId>,
     /// The open thread's first message, and the position in it.
     pub thread: Option<(MessageId, ScrollPosition)>,

@@ -5,6 +5,7 @@ use chat_protocol::{MessageId, Ts};
 
 use super::State;
 use crate::model::room::{ScrollPosition, TuiRoom};
+use crate::model::timeline::ItemPosition;
 
 /// A thread, with its own messages, scroll position and composer. They are held as a room with the name of the thread's
 /// room. While the pane is open, [`State::room`] returns that one, so scrolling, selecting and writing work as anywhere.
@@ -42,6 +43,24 @@ impl State {
             && self.folds_replies_in(room)
             && !room.details.threads.broadcasts.contains(&message.id)
             && !self.is_named_in(message, is_live)
+    }
+
+    /// Returns the position of the open thread's first unread reply, if that is loaded.
+    pub(crate) fn first_unread_reply(&self) -> Option<&ItemPosition> {
+        let pane = self.thread.as_deref()?;
+        let first = self.unread_thread(&pane.root)?.first_unread.as_ref()?;
+        pane.room.timeline.position(first)
+    }
+
+    /// Returns how many unread messages the shown room or thread has after a jump past them.
+    pub(crate) fn skipped_unread(&self) -> u32 {
+        match (self.room(), &self.thread) {
+            (Some(room), None) if room.count.has_jumped => room.unread,
+            (Some(room), Some(pane)) if room.count.has_jumped => self
+                .unread_thread(&pane.root)
+                .map_or(0, |thread| thread.unread),
+            _ => 0,
+        }
     }
 
     /// Returns whether a reply in the shown room or thread was also sent to the room.

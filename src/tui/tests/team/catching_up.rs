@@ -110,7 +110,9 @@ fn a_room_opens_at_its_first_unread_message_and_is_read_at_its_end() {
     );
     assert!(!alice.has_sent_read());
 
-    alice.press(KeyCode::End);
+    for _ in 0..3 {
+        alice.press(KeyCode::PageDown);
+    }
     assert!(alice.has_sent_read());
     assert_eq!(alice.counts("lobby"), (0, 0));
 }

@@ -71,7 +71,8 @@ fn a_jump_past_unread_messages_reads_its_target_alone() {
     assert!(!alice.has_sent_read());
 
     alice.press(KeyCode::End);
-    assert!(alice.has_sent_read());
+    assert!(!alice.has_sent_read());
+    alice.sees("60 unread ↑ (Alt+U)");
 }
 
 #[test]
