@@ -25,12 +25,11 @@ pub(crate) fn judged(state: &mut State, uid: &Uid, verdict: TokenVerdict) {
         verdict: Some(verdict),
         has_just_answered: true,
     });
-    match (
+    if let (Some(ticket), Some(name)) = (
         state.sign_in.code_at_start.take(),
         state.sign_in.refused_name.clone(),
     ) {
-        (Some(ticket), Some(name)) => password_prompt::use_code(state, ticket.as_str(), name),
-        _ => {}
+        password_prompt::use_code(state, ticket.as_str(), name);
     }
 }
 
