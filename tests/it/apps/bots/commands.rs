@@ -59,7 +59,7 @@ async fn quoted_text_mentions_people_but_no_bot() {
         (
             "/send",
             authorization,
-            json!({"room": "ops", "text": format!("Forwarded from bob:\n> {title}")}),
+            json!({"room": "ops", "text": format!("bob wrote:\n> {title}")}),
         ),
         (
             "/send",
