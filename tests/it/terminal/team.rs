@@ -8,10 +8,11 @@ use crate::support::terminal::{HomeDir, Terminal};
 
 const SCREEN: (u16, u16) = (100, 30);
 const QUIT: &str = "\x11";
-const END: &str = "\x1b[F";
+const PAGE_DOWN: &str = "\x1b[6~";
 const ALT_A: &str = "\x1ba";
 const ALT_I: &str = "\x1bi";
 const ALT_T: &str = "\x1bt";
+const ALT_U: &str = "\x1bu";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn after_a_break_the_client_shows_what_was_missed_and_opens_where_it_begins() {
@@ -40,7 +41,7 @@ async fn after_a_break_the_client_shows_what_was_missed_and_opens_where_it_begin
         json!({"type": "send", "room": "dev", "text": "only on arm", "reply_to": question["id"]}),
     )
     .await;
-    for n in 0..40 {
+    for n in 0..80 {
         bob.say("dev", &format!("line {n}.")).await;
     }
     bob.say("ops", "@ann can you take over?").await;
@@ -57,10 +58,15 @@ async fn after_a_break_the_client_shows_what_was_missed_and_opens_where_it_begin
     ann.wait_for_text("only on arm");
     ann.press(ALT_T);
     ann.wait_for_text("new ↓");
-    ann.press(END);
+    // Sending skips the rest, which stays unread.
+    ann.say("on it");
+    ann.wait_for_text("unread ↑ (Alt+U)");
+    ann.press(ALT_U);
+    ann.wait_for_text("new ↓");
+    ann.press_until(PAGE_DOWN, "line 79.");
 
     ann.wait_until("nothing unread", |screen| {
-        screen.contains("line 39.") && !screen.contains("!1")
+        screen.contains("line 79.") && !screen.contains("!1")
     });
     ann.press(ALT_I);
     ann.wait_for_text("bob in #ops");
