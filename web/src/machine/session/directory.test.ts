@@ -42,3 +42,12 @@ test("a new picture or status is shown at once, and a picture closes its dialog"
   client.answer();
   expect(client.state.directory.byUid(MY_UID)?.status).toBe("lunch");
 });
+
+test("a picture that was chosen from the settings leads back to them", () => {
+  const client = TestClient.member();
+  client.node.override("set_picture", () => ({ type: "directory", people: [], apps: [] }));
+  client.run(setOverlay, { kind: "picture", back: { kind: "account" } });
+  client.run(setPicture, "jpeg");
+  client.answer();
+  expect(client.state.overlay).toEqual({ kind: "account" });
+});

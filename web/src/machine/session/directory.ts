@@ -71,7 +71,8 @@ export function setPicture(context: UpdateContext, data?: string): void {
       if (answer.type === "error") context.showToast(answer.message, "warn");
       if (answer.type !== "directory") return;
       onDirectoryChanged(context, answer);
-      if (context.state.overlay.kind === "picture") context.state.overlay = { kind: "none" };
+      const { overlay } = context.state;
+      if (overlay.kind === "picture") context.state.overlay = overlay.back ?? { kind: "none" };
       context.showToast(data === undefined ? "You have no picture now." : "Your picture is saved.");
     },
   );
