@@ -61,6 +61,7 @@ test("the keyboard reaches message actions and never loses the focus; reduced mo
   await kim.getByRole("toolbar").waitFor({ state: "detached" });
 
   await composer(kim).press("Shift+Tab");
+  await expect(article(kim, "the second"), "the message that had the focus last does not get it again").toBeFocused();
   await kim.getByRole("button", { name: "More actions" }).press("Enter");
   await kim.getByRole("menuitem", { name: "Delete" }).press("Enter");
   await kim.getByRole("button", { name: "Delete permanently" }).press("Enter");

@@ -186,6 +186,8 @@ export function MessageLog(props: { room: Room }): JSX.Element {
           leadToComposer(event);
         }}
         onFocusIn={(event) => setLastFocusedId(messageIdOf(event.target))}
+        // Shift+Tab in the composer leads to the message that the reader sees, and not to one that has scrolled away.
+        onFocusOut={(event) => view.contains(event.relatedTarget as Node | null) || setLastFocusedId(null)}
       >
         <div class="flex min-h-full flex-col justify-end">
           <HistoryStart room={props.room} rendersAll={rendersAll()} />
@@ -216,7 +218,7 @@ function isHidden(state: State, room: Room, message: Message): boolean {
 type IsMessage = (item: TimelineItem) => item is Message;
 
 /**
- * Returns the id of the one message that is in the tab order: the last focused message, if it is still rendered.
+ * Returns the id of the one message that is in the tab order: the focused message, if it is still rendered.
  * Otherwise returns the newest message if the reader is at the bottom, or else the first visible message.
  */
 function tabStop(
