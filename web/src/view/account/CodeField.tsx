@@ -3,15 +3,9 @@ import { createEffect, onMount, Show, type JSX } from "solid-js";
 import type { CodeQuestion } from "../../machine/model/codeQuestion";
 import { lazyView } from "../lazyView";
 import { MAIN_BUTTON, Problem, QUIET_BUTTON } from "../parts/accountParts";
+import { CODE_FIELD } from "./typedCode";
 
 const SetupSteps = lazyView(() => import("./SetupSteps").then((part) => part.SetupSteps));
-
-const NAME = "one-time-code";
-
-/** Returns the text in the form's `CodeField`. */
-export function typedCode(form: HTMLFormElement): string {
-  return (form.elements.namedItem(NAME) as HTMLInputElement | null)?.value.trim() ?? "";
-}
 
 interface CodeFieldProps {
   /** Whether the code confirms a setup. A recovery code does not count then, and the steps above come first. */
@@ -34,13 +28,13 @@ export function CodeField(props: CodeFieldProps): JSX.Element {
   });
   return (
     <div>
-      <label for={NAME} class="mb-1.5 block text-sm font-medium">
+      <label for={CODE_FIELD} class="mb-1.5 block text-sm font-medium">
         Code from your authenticator app
       </label>
       <input
         ref={input}
-        id={NAME}
-        name={NAME}
+        id={CODE_FIELD}
+        name={CODE_FIELD}
         class="field w-full px-3.5 py-2.5 font-mono tracking-wider"
         autocomplete="one-time-code"
         // Recovery codes have letters, which a phone's number pad lacks.

@@ -26,7 +26,8 @@ import {
 } from "../parts/accountParts";
 import { useChat } from "../context";
 import { BecomeOwner } from "./BecomeOwner";
-import { CodeQuestionStep, typedCode } from "./CodeField";
+import { CodeQuestionStep } from "./CodeField";
+import { typedCode } from "./typedCode";
 import { NameProposal } from "./NameProposal";
 import { PasswordField } from "./PasswordField";
 

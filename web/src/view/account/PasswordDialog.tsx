@@ -21,7 +21,8 @@ import {
 } from "../parts/accountParts";
 import { useChat } from "../context";
 import { SignOnLink } from "../signOn/SignOnLink";
-import { CodeField, typedCode } from "./CodeField";
+import { CodeField } from "./CodeField";
+import { typedCode } from "./typedCode";
 import { PasswordField, SavedName } from "./PasswordField";
 
 export function PasswordDialog(): JSX.Element {

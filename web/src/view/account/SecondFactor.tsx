@@ -11,7 +11,8 @@ import {
   useRequests,
   WARNING_BUTTON,
 } from "../parts/accountParts";
-import { CodeField, typedCode } from "./CodeField";
+import { CodeField } from "./CodeField";
+import { typedCode } from "./typedCode";
 import { PasswordField, SavedName } from "./PasswordField";
 import { SetupSteps } from "./SetupSteps";
 

@@ -10,13 +10,14 @@ import { ConnectionStatus } from "../status/ConnectionStatus";
 import { useChat } from "../context";
 import { Logo } from "../parts/icons";
 import { loadTeamName } from "../../browser/teamName";
-import { CodeQuestionStep, typedCode } from "./CodeField";
+import { typedCode } from "./typedCode";
 import { lazyView } from "../lazyView";
 import { SignOnSection } from "../signOn/SignOnSection";
 import { PasswordField } from "./PasswordField";
 import { NameProposal } from "./NameProposal";
 import { ThemeButton } from "./ThemeButton";
 
+const CodeQuestionStep = lazyView(() => import("./CodeField").then((part) => part.CodeQuestionStep));
 const CodeForm = lazyView(() => import("./CodeForm").then((part) => part.CodeForm));
 
 export function SignInPage(): JSX.Element {

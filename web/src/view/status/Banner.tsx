@@ -1,14 +1,18 @@
 /** The banners below a header: that about blocked sound, and of the others that apply, the first in this list. */
-import type { JSX } from "solid-js";
+import { Show, type JSX } from "solid-js";
+import { useChat } from "../context";
+import { lazyView } from "../lazyView";
 import { NotifyOffer } from "../notifications/NotifyOffer";
 import { SignOnBar } from "../signOn/SignOnBar";
 import { OpenChatBar } from "../team/OpenChatBar";
 import { BlockedSoundBar } from "./BlockedSoundBar";
 import { OfflineBar } from "./OfflineBar";
-import { RestoredBar } from "./RestoredBar";
 import { UnfitServerBar } from "./UnfitServerBar";
 
+const RestoredBar = lazyView(() => import("./RestoredBar").then((part) => part.RestoredBar));
+
 export function Banner(): JSX.Element {
+  const { state } = useChat();
   return (
     <div class="flex-none">
       <BlockedSoundBar />
@@ -16,7 +20,9 @@ export function Banner(): JSX.Element {
         <OfflineBar />
         <UnfitServerBar />
         <SignOnBar />
-        <RestoredBar />
+        <Show when={state.offline.lost.messages.length > 0 || state.offline.lost.isProvisional}>
+          <RestoredBar />
+        </Show>
         <OpenChatBar />
         <NotifyOffer />
       </div>

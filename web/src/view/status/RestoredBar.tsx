@@ -14,18 +14,16 @@ export function RestoredBar(): JSX.Element {
     return `The chat was restored from a backup of ${formatMoment(backupAt)}. ${messages} lost.`;
   };
   return (
-    <Show when={count() > 0 || state.offline.lost.isProvisional}>
-      <div role="status" class="banner bg-warn-soft text-warn">
-        <span class="flex-1">{text()}</span>
-        <Show when={count() > 0}>
-          <button
-            class="font-semibold underline pointer-coarse:min-h-11"
-            onClick={() => run(setOverlay, { kind: "lost" })}
-          >
-            {state.offline.lost.isProvisional ? "Show missing messages" : "Show lost messages"}
-          </button>
-        </Show>
-      </div>
-    </Show>
+    <div role="status" class="banner bg-warn-soft text-warn">
+      <span class="flex-1">{text()}</span>
+      <Show when={count() > 0}>
+        <button
+          class="font-semibold underline pointer-coarse:min-h-11"
+          onClick={() => run(setOverlay, { kind: "lost" })}
+        >
+          {state.offline.lost.isProvisional ? "Show missing messages" : "Show lost messages"}
+        </button>
+      </Show>
+    </div>
   );
 }
