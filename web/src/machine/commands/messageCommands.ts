@@ -25,6 +25,7 @@ import { changeDraft, clearDraft, deleteMessage, toggleReaction } from "../messa
 import { startEdit } from "../messages/editing";
 import { goToNewest } from "../messages/history";
 import { addToOutbox } from "../messages/outbox";
+import { reactionEffect } from "../messages/reactionEffect";
 import { saveMessage, setReminder } from "../messages/saving";
 import { setOverlay } from "../panels/ui";
 import { hasName } from "../people/knownPeople";
@@ -83,11 +84,13 @@ export const also: RunCommand = (context, room, text, nonce) => {
 };
 
 /** Anything but an emoji opens the picker, which finds emoji by their names. */
-export const react = onMessage((context, { id }, nonce, emoji) =>
-  /^[^\sa-z]+$/i.test(emoji)
-    ? toggleReaction(context, id, emoji, nonce)
-    : setOverlay(context, { kind: "emoji", message: id, query: emoji.replaceAll(":", "") }),
-);
+export const react = onMessage((context, message, nonce, emoji) => {
+  if (!/^[^\sa-z]+$/i.test(emoji))
+    return setOverlay(context, { kind: "emoji", message: message.id, query: emoji.replaceAll(":", "") });
+  const effect = reactionEffect(context.state, message, emoji);
+  toggleReaction(context, message.id, emoji, nonce);
+  return effect && infoNote(effect.done);
+});
 
 export const reply: RunCommand = (context, room, text, nonce) => {
   const message = commandTarget(context.state, room);

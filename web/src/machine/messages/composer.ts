@@ -6,6 +6,7 @@ import { ROOMS_STALE_MS, TYPING_EVERY_MS } from "../../protocol/limits";
 import { countScalars } from "../../text/countScalars";
 import { addToOutbox } from "./outbox";
 import { goToNewest } from "./history";
+import { overdueChanges, waitingEntries, withWaiting } from "./waiting";
 import { saveDraft } from "./drafts";
 import { loadEmojiNamesFor } from "./emojiConversion";
 import {
@@ -81,11 +82,13 @@ export function submitDraft(context: UpdateContext, nonce: string, inThread = fa
   if (!room || !context.state.me) return;
   const { editing } = room.draft;
   const text = wholeText(room.draft);
+  if (text.trim() === "" && editing !== null)
+    room.note = { text: "A message cannot be empty. To remove it, choose Delete in its menu.", tone: "warn" };
   if (text.trim() === "" || countScalars(text) > context.state.limits.text) return;
   room.note = null;
   if (editing !== null) {
     const message = findMessage(room, editing);
-    if (message && message.text !== text)
+    if (message && withWaiting(context.state, message).text !== text)
       addToOutbox(context, room.name, nonce, { kind: "edit", id: editing, text });
     clearDraft(context, room);
     return;
@@ -181,19 +184,17 @@ export function deleteMessage(context: UpdateContext, id: string, nonce: string)
 }
 
 export function toggleReaction(context: UpdateContext, id: string, emoji: string, nonce: string): void {
-  const room = currentRoom(context.state);
-  const message = findShownMessage(context.state, id);
-  if (!room || !message || message.deleted || message.status !== "sent" || !context.state.me) return;
-  // Reactions that are still in the outbox count too, so that a second click undoes the first even before the server
-  // has answered.
-  const pendingReaction = context.state.outbox.findLast(
-    ({ body }) => body.kind === "react" && body.id === id && body.emoji === emoji,
+  const { state } = context;
+  const room = currentRoom(state);
+  const message = findShownMessage(state, id);
+  if (!room || !message || message.deleted || message.status !== "sent" || !state.me) return;
+  const on = !withWaiting(state, message).reactions[emoji]?.includes(state.me.name);
+  // People click again when the first click seems to have had no effect.
+  const isWaiting = waitingEntries(state, id).some(
+    ({ body }) => body.kind === "react" && body.emoji === emoji,
   );
-  const isSet =
-    pendingReaction?.body.kind === "react"
-      ? pendingReaction.body.on
-      : (message.reactions[emoji] ?? []).includes(context.state.me.name);
-  const on = !isSet;
+  if (!on && isWaiting && overdueChanges(state, id).length > 0)
+    context.showToast(`You took back your ${emoji}, which was still waiting to be sent.`, "warn");
   addToOutbox(context, room.name, nonce, { kind: "react", id, emoji, on });
 }
 

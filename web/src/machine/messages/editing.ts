@@ -6,6 +6,7 @@ import type { UpdateContext } from "../model/updateContext";
 import { focusComposer, isSentBy } from "./composer";
 import { findMentions } from "../../text/findMentions";
 import { addToOutbox } from "./outbox";
+import { withWaiting } from "./waiting";
 import { isFolded } from "../attention/foldedReplies";
 
 export function startEdit(context: UpdateContext, id: string, inThread = false): void {
@@ -20,7 +21,7 @@ export function startEdit(context: UpdateContext, id: string, inThread = false):
   )
     return;
   const { text, editing, textBeforeEdit } = room.draft;
-  const parts = splitLinks(id, message.text);
+  const parts = splitLinks(id, withWaiting(context.state, message).text);
   room.draft = {
     ...(parts.links.length > 0 ? parts : { text: parts.text }),
     replyTo: null,

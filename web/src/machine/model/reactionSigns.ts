@@ -1,4 +1,4 @@
-/** The reactions that stand for a state of a message. `view/messages/reactionEffect.ts` tells the user what each does. */
+/** The reactions that stand for a state of a message. `messages/reactionEffect.ts` tells the user what each does. */
 
 export const PIN = "📌";
 

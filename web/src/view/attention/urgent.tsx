@@ -39,9 +39,7 @@ export function UrgentLine(props: { urgent: UrgentMessage }): JSX.Element {
   const resolve = () => run(requestWithToast, { type: "urgent", id: props.urgent.id, on: false });
   const text = () =>
     ({
-      open: isAcknowledging(state, props.urgent)
-        ? "sending your acknowledgement"
-        : `waiting for ${joinNames(props.urgent.people.map(({ name, uid }) => state.directory.markedName(name, uid)))}`,
+      open: `waiting for ${joinNames(props.urgent.people.map(({ name, uid }) => state.directory.markedName(name, uid)))}`,
       acknowledged: `${taker()} has acknowledged it`,
       resolved: props.urgent.acknowledged_by ? `resolved after ${taker()} had acknowledged it` : "resolved",
       unanswered: "nobody has acknowledged it",
@@ -74,7 +72,7 @@ export function OfflineUrgentLine(props: { room: Room; message: Message }): JSX.
   return (
     <p class={`text-xs ${isOpen() ? "text-bad" : "text-muted"}`}>
       <Warning class="inline size-3.5 align-[-0.15em]" /> <strong class="font-semibold">Urgent</strong>
-      <Show when={!isAcknowledging(state, props.message)} fallback=": sending your acknowledgement">
+      <Show when={!isAcknowledging(state, props.message)}>
         <button
           class="text-button"
           hidden={!isOpen()}

@@ -9,7 +9,7 @@ import { setOverlay } from "../../machine/panels/ui";
 import { findEmoji, emojiGroups, type Emoji } from "../../text/emoji";
 import { insertIntoComposer } from "./insertText";
 import { useChat } from "../context";
-import { reactionEffect } from "../messages/reactionEffect";
+import { reactionEffect } from "../../machine/messages/reactionEffect";
 import { Magnifier } from "../parts/icons";
 import { Modal } from "../parts/Modal";
 
@@ -41,7 +41,7 @@ export function EmojiPicker(): JSX.Element {
   };
   const effectOf = (emoji: string) => {
     const target = message === null ? undefined : findShownMessage(state, message);
-    return target && reactionEffect(state, target, emoji);
+    return target && reactionEffect(state, target, emoji)?.offer;
   };
   const pickFirst = () => {
     const first = found()?.[0];

@@ -6,6 +6,7 @@ import { isIgnored } from "../../machine/attention/ignoring";
 import { notifiesUser } from "../../machine/attention/mentions";
 import { currentRoom, type Message, type Room, type TimelineItem } from "../../machine/model/state";
 import { findMessage, keyOf } from "../../machine/model/mergeMessages";
+import { overdueChanges, waitingEntries, withWaiting } from "../../machine/messages/waiting";
 import { showInThread } from "../../machine/threads/threads";
 import { MESSAGE_GROUP_US } from "../../protocol/limits";
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
@@ -26,9 +27,9 @@ import { Reactions } from "./Reactions";
 import { SendFailure } from "./SendFailure";
 import { setOverlay } from "../../machine/panels/ui";
 import type { UrgentMessage } from "../../protocol/generated";
-import { UncalledWords } from "../attention/UncalledWords";
 import { OfflineUrgentLine, UrgentLine } from "../attention/urgent";
 
+const UncalledWords = lazyView(() => import("../attention/UncalledWords").then((part) => part.UncalledWords));
 const PageAgain = lazyView(() => import("../attention/PageAgain").then((part) => part.PageAgain));
 
 const UNREPLICATED = "Saved on a server that is cut off. Some people may not see it yet.";
@@ -52,7 +53,8 @@ interface MessageRowProps {
  */
 export function MessageRow(props: MessageRowProps): JSX.Element {
   const { state } = useChat();
-  const message = () => props.message;
+  const message = createMemo(() => withWaiting(state, props.message));
+  const overdue = () => overdueChanges(state, props.message.id).join(", ");
   const own = () => message().status !== "sent" || message().uid === state.me?.uid;
   const inThread = () => props.room.threadId !== null;
   const replyTo = () => (message().replyTo === props.room.threadId ? null : message().replyTo);
@@ -119,6 +121,11 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
       {isUrgentInCopy() && <OfflineUrgentLine room={props.room} message={message()} />}
       {isBroadcast() && <BroadcastLine id={message().id} inThread={inThread()} />}
       <Reactions message={message()} isUrgent={urgent() !== undefined || isUrgentInCopy()} />
+      {overdue() !== "" && (
+        <p role="status" class="remote text-xs text-warn">
+          <Clock class="inline size-3.5 align-[-0.15em]" /> Waiting to be sent: {sanitizeLine(overdue())}
+        </p>
+      )}
       {replies() > 0 && <ThreadSummaryLine replies={replies()} room={props.room} message={message()} />}
       {props.active && message().status === "sent" && !message().deleted && (
         <MessageActions message={message()} own={own()} inThread={inThread()} />
@@ -256,25 +263,18 @@ function ReplyQuote(props: { room: Room; id: string }): JSX.Element {
 
 function DeliveryStatus(props: { message: Message; showsSuccess: boolean }): JSX.Element {
   const { state } = useChat();
-  const saving = () =>
-    state.outbox.some((entry) => entry.body.kind === "edit" && entry.body.id === props.message.id);
+  const isSending = () =>
+    props.message.status === "pending" ||
+    waitingEntries(state, props.message.id).some(({ body }) => body.kind === "edit");
   const isUnreplicated = () => state.lists.unreplicated.includes(props.message.id);
   return (
     <Show when={props.message.status !== "failed"}>
       <span
         class="absolute right-0 bottom-0 pb-0.5 text-muted select-none"
-        title={
-          props.message.status === "pending"
-            ? "Sending"
-            : saving()
-              ? "Saving"
-              : isUnreplicated()
-                ? UNREPLICATED
-                : "Stored"
-        }
+        title={isSending() ? "Sending" : isUnreplicated() ? UNREPLICATED : "Stored"}
       >
         <Show
-          when={props.message.status === "pending" || saving()}
+          when={isSending()}
           fallback={
             isUnreplicated() ? (
               <Warning class="size-3.5 text-warn" />
@@ -285,9 +285,7 @@ function DeliveryStatus(props: { message: Message; showsSuccess: boolean }): JSX
         >
           <Clock class="size-3.5" />
         </Show>
-        <span class="sr-only">
-          {props.message.status === "pending" ? "Sending" : isUnreplicated() ? UNREPLICATED : "Sent"}
-        </span>
+        <span class="sr-only">{isSending() ? "Sending" : isUnreplicated() ? UNREPLICATED : "Sent"}</span>
       </span>
     </Show>
   );

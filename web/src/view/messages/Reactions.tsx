@@ -11,20 +11,22 @@ import { Pin, Smile } from "../parts/icons";
 import { joinNames } from "../parts/noticeText";
 import { pinnedBy } from "../../machine/threads/pins";
 import { isArchived } from "../../machine/model/roomStates";
-import { reactionEffect } from "./reactionEffect";
+import { reactionEffect } from "../../machine/messages/reactionEffect";
 
 /** Maximum number of names to list in a reaction's tooltip. */
 const REACTORS_NAMED_MAX = 12;
 
 export function Reactions(props: { message: Message; isUrgent: boolean }): JSX.Element {
   const { state, run } = useChat();
+  const names = (emoji: string) => props.message.reactions[emoji] ?? [];
+  // The list has only the emoji, so that a button keeps the focus when its count changes.
   const shown = () =>
-    Object.entries(props.message.reactions).filter(
-      ([emoji, names]) => names.length > 0 && emoji !== PIN && !(props.isUrgent && emoji === URGENT_SIGN),
+    Object.keys(props.message.reactions).filter(
+      (emoji) => names(emoji).length > 0 && emoji !== PIN && !(props.isUrgent && emoji === URGENT_SIGN),
     );
-  const caption = (emoji: string, names: string[]) =>
-    [names.length, reactionEffect(state, props.message, emoji)].filter(Boolean).join(" · ");
-  const mine = (names: string[]) => names.includes(state.me?.name ?? "");
+  const caption = (emoji: string) =>
+    [names(emoji).length, reactionEffect(state, props.message, emoji)?.offer].filter(Boolean).join(" · ");
+  const mine = (emoji: string) => names(emoji).includes(state.me?.name ?? "");
   return (
     <>
       {pinnedBy(props.message).length > 0 && (
@@ -36,17 +38,17 @@ export function Reactions(props: { message: Message; isUrgent: boolean }): JSX.E
       {shown().length > 0 && (
         <div class="mt-1 mb-0.5 flex flex-wrap gap-1">
           <For each={shown()}>
-            {([emoji, names]) => (
+            {(emoji) => (
               <button
-                class={`flex min-h-6.5 items-center gap-1 rounded-full border px-2 py-px text-xs pointer-coarse:min-h-9 ${mine(names) ? "border-accent bg-accent-soft text-accent" : "border-line bg-shade hover:bg-hover"}`}
+                class={`flex min-h-6.5 items-center gap-1 rounded-full border px-2 py-px text-xs pointer-coarse:min-h-9 ${mine(emoji) ? "border-accent bg-accent-soft text-accent" : "border-line bg-shade hover:bg-hover"}`}
                 disabled={isArchived(state, state.current)}
-                aria-pressed={mine(names)}
-                aria-label={`${sanitizeLine(emoji)} ${caption(emoji, names)}: ${reactorNames(names, state)}`}
-                title={reactorNames(names, state)}
+                aria-pressed={mine(emoji)}
+                aria-label={`${sanitizeLine(emoji)} ${caption(emoji)}: ${reactorNames(names(emoji), state)}`}
+                title={reactorNames(names(emoji), state)}
                 onClick={() => run(toggleReaction, props.message.id, emoji, newNonce())}
               >
                 <span class="remote emoji max-w-24 truncate">{sanitizeLine(emoji)}</span>
-                <span>{caption(emoji, names)}</span>
+                <span>{caption(emoji)}</span>
               </button>
             )}
           </For>

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
-import * as signs from "../../machine/model/reactionSigns";
-import type { Message } from "../../machine/model/state";
-import { TestClient } from "../../machine/testClient";
-import { wireMessage } from "../../machine/testFrames";
+import * as signs from "../model/reactionSigns";
+import type { Message } from "../model/state";
+import { TestClient } from "../testClient";
+import { wireMessage } from "../testFrames";
 import { reactionEffect } from "./reactionEffect";
 
 function effectOn(changes: Partial<Message>, emoji: string): string | undefined {
   const client = TestClient.member([wireMessage(1)]);
-  return reactionEffect(client.state, { ...(client.messages()[0] as Message), ...changes }, emoji);
+  return reactionEffect(client.state, { ...(client.messages()[0] as Message), ...changes }, emoji)?.offer;
 }
 
 test.each(Object.values(signs))("%s says what it does to a page in a thread", (sign) => {
@@ -25,4 +25,17 @@ test.each([
   ["✅", { "🚨": ["bob"], "✅": ["lena"] }, undefined],
 ])("%s on bob's message with %j: %s", (emoji, reactions, effect) => {
   expect(effectOn({ reactions }, emoji)).toBe(effect);
+});
+
+test.each([
+  ["👍", undefined],
+  ["📌", "Pinned for everybody."],
+  ["✅", "Acknowledged the page."],
+  ["🚨", "Showed this reply in the room, without paging."],
+])("a typed /react %s says what it has done", (emoji, done) => {
+  const page = wireMessage(2, { reply_to: "bob.1", reactions: { "🚨": ["bob"] } });
+  const client = TestClient.member([wireMessage(1), page]);
+  client.submitText(`/react ${emoji}`, "n1");
+  expect(client.outbox().map(({ body }) => body)).toMatchObject([{ id: page.id, emoji, on: true }]);
+  expect(client.lobby.note?.text).toBe(done);
 });
