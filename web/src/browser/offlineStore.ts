@@ -27,6 +27,9 @@ const isHead = check.objectOf({
   uid: check.text,
   since: check.recordOf(check.number),
   contactAt: check.number,
+  pages: check.optional(
+    (messages) => parseFrame({ type: "urgent_messages", messages })?.type === "urgent_messages",
+  ),
   lost: check.optional(
     check.objectOf({
       backupAt: check.number,

@@ -28,6 +28,22 @@ test.each([
   },
 );
 
+test("keywords that were changed in an outage outlast a reload, and join those of another device", () => {
+  const client = TestClient.member();
+  client.run(changeNotifySetting, "keywords", ["tea", "coffee"]);
+  client.answer();
+  client.loseConnection();
+  client.run(changeNotifySetting, "keywords", ["tea", "on call"]);
+
+  const reloaded = new TestClient();
+  Object.assign(reloaded.node.notify, { stored: true, words: ["tea", "coffee", "cocoa"] });
+  reloaded.startAsMember({ lists: client.state.lists });
+  reloaded.settle();
+  const { keywords, changes } = reloaded.state.lists;
+  expect([keywords, changes]).toEqual([["tea", "cocoa", "on call"], []]);
+  expect(reloaded.node.notify.words).toEqual(keywords);
+});
+
 test("a refused change holds on this device, and says so", () => {
   const client = TestClient.member();
   client.run(changeNotifySetting, "keywords", ["tea"]);

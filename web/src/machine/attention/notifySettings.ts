@@ -2,10 +2,11 @@
  * Keeps the user's keywords and ignored people. The node stores a member's, for all devices. Those of a guest, and those
  * that were changed over an insecure connection, stay in the browser, and go along with each request that counts.
  */
-import type { Frame } from "../../protocol/frames";
+import type { ClientFrame, Frame } from "../../protocol/frames";
 import { ALL_ROOMS, recount, type State } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { ignoreEntry } from "./ignoring";
+import { changeList, withChanges } from "./listChanges";
 import { countingFields, saveList } from "./mentions";
 
 /** Returns whether a change of the settings reaches the user's other devices. */
@@ -16,9 +17,10 @@ export function nodeKeepsSettings({ isMember, connection }: State): boolean {
 export function onNotifySettings(context: UpdateContext, frame: Frame<"notify">): void {
   const { state } = context;
   const { keywords, ignored } = state.lists;
+  state.attention.notifySettingsIn = state.sessionCount;
   if (!frame.stored) {
     if (nodeKeepsSettings(state) && keywords.length + ignoredUids(state).length > 0)
-      storeSettings(context, { words: [...keywords], ignore: ignoredUids(state) }, false);
+      context.ask({ type: "notify", words: [...keywords], ignore: ignoredUids(state) }, () => {});
     return;
   }
   const isShared = nodeKeepsSettings(state);
@@ -26,8 +28,12 @@ export function onNotifySettings(context: UpdateContext, frame: Frame<"notify">)
   const local = ignored.filter((entry) => !isShared || uidOf(state, entry) === undefined);
   const stored = frame.ignore.map(({ name, uid, by_name = false }) => ignoreEntry(name, uid, by_name));
   const before = JSON.stringify(countingFields(state));
-  saveList(context, "ignored", [...new Set([...stored, ...local])]);
-  saveList(context, "keywords", [...new Set([...frame.words, ...(isShared ? [] : keywords)])]);
+  saveList(context, "ignored", withChanges(state, "ignored", [...stored, ...local]));
+  saveList(
+    context,
+    "keywords",
+    withChanges(state, "keywords", [...frame.words, ...(isShared ? [] : keywords)]),
+  );
   if (JSON.stringify(countingFields(state)) !== before) recount(state, ALL_ROOMS);
 }
 
@@ -38,26 +44,16 @@ export function changeNotifySetting(
   entries: string[],
 ): void {
   const { state } = context;
-  saveList(context, key, entries);
-  if (nodeKeepsSettings(state) && state.connection.phase !== "up")
-    context.showToast("There is no connection, so this change may not last.", "warn");
-  else if (nodeKeepsSettings(state))
-    storeSettings(context, key === "keywords" ? { words: entries } : { ignore: ignoredUids(state) }, true);
+  if (nodeKeepsSettings(state)) changeList(context, key, entries);
+  else saveList(context, key, entries);
   recount(state, ALL_ROOMS);
 }
 
-function storeSettings(
-  context: UpdateContext,
-  fields: { words?: string[]; ignore?: string[] },
-  isAsked: boolean,
-): void {
-  context.ask({ type: "notify", ...fields }, (answer, context) => {
-    if (isAsked && answer?.type !== "notify")
-      context.showToast(
-        `Saved only on this device. ${answer?.type === "error" ? answer.message : ""}`,
-        "warn",
-      );
-  });
+/** Returns the request that stores one of the two lists. */
+export function notifyRequest(state: State, key: "keywords" | "ignored"): ClientFrame {
+  return key === "keywords"
+    ? { type: "notify", words: [...state.lists.keywords] }
+    : { type: "notify", ignore: ignoredUids(state) };
 }
 
 function ignoredUids(state: State): string[] {

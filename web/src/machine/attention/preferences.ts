@@ -5,7 +5,9 @@
 import type { Frame } from "../../protocol/frames";
 import { ALL_ROOMS, recount } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
+import { changeList, changesOf, withChanges } from "./listChanges";
 import { saveList } from "./mentions";
+import { notifyRequest } from "./notifySettings";
 
 type RoomList = "muted" | "favourites";
 
@@ -15,18 +17,8 @@ const RETRY_MS = 2000;
 export function toggleInList(context: UpdateContext, list: RoomList, room: string): boolean {
   const { lists } = context.state;
   const on = !lists[list].includes(room);
-  const change = `${list} ${on ? "on" : "off"} ${room}`;
-  const others = lists.changes.filter((one) => !one.startsWith(list) || one.split(" ")[2] !== room);
-  saveList(context, "changes", [...others, change]);
-  saveList(context, list, withChanges(list, lists[list], [change]));
+  changeList(context, list, on ? [...lists[list], room] : lists[list].filter((other) => other !== room));
   return on;
-}
-
-function withChanges(list: RoomList, rooms: string[], changes: string[]): string[] {
-  const changed = new Set(rooms);
-  for (const [name, on, room = ""] of changes.map((change) => change.split(" ")))
-    if (name === list) changed[on === "on" ? "add" : "delete"](room);
-  return [...changed];
 }
 
 export function requestPreferences(context: UpdateContext): void {
@@ -49,7 +41,7 @@ export function onPreferences(context: UpdateContext, frame: Frame<"preferences"
     saveList(context, "moved", [uid]);
   }
   for (const list of ["muted", "favourites"] as const)
-    saveList(context, list, withChanges(list, frame[list], lists.changes));
+    saveList(context, list, withChanges(state, list, frame[list]));
   // The answer at the start of a session changes nothing that the node has counted.
   if (frame.re === undefined && attention.bareNames !== frame.bare_names) recount(state, ALL_ROOMS);
   attention.hasPreferences = true;
@@ -60,27 +52,34 @@ export function onPreferences(context: UpdateContext, frame: Frame<"preferences"
 
 /** Sends the oldest change that no node has stored. */
 export function sendDueChange(context: UpdateContext): void {
-  const { attention, lists, connection } = context.state;
+  const { state } = context;
+  const { attention, lists, connection } = state;
   const [change] = lists.changes;
   if (change === undefined || connection.phase !== "up" || context.now < (attention.changeDueAt ?? Infinity))
     return;
-  const [list, on, room = ""] = change.split(" ");
+  const [list = "", on, room = ""] = change.split(" ");
+  // The node takes keywords and ignored people only as whole lists, so the web app needs the node's lists first.
+  const isWhole = list === "keywords" || list === "ignored";
+  if (isWhole && attention.notifySettingsIn !== state.sessionCount) return;
+  const sent = isWhole ? changesOf(state, list) : [change];
   attention.changeDueAt = null;
   context.ask(
-    { type: "preferences", room, [list === "muted" ? "muted" : "favourite"]: on === "on" },
+    isWhole
+      ? notifyRequest(state, list)
+      : { type: "preferences", room, [list === "muted" ? "muted" : "favourite"]: on === "on" },
     (answer, context) => {
       const { attention, lists } = context.state;
       const code = answer?.type === "error" ? answer.code : "";
       const mayPass = answer === null || ["rate_limited", "unavailable", "internal"].includes(code);
       attention.changeDueAt = mayPass ? context.now + RETRY_MS : 0;
-      if (!mayPass)
-        saveList(
-          context,
-          "changes",
-          lists.changes.filter((other) => other !== change),
-        );
-      if (answer?.type === "error" && !mayPass && code !== "no_such_room")
-        context.showToast(answer.message, "warn");
+      if (mayPass) return;
+      saveList(
+        context,
+        "changes",
+        lists.changes.filter((other) => !sent.includes(other)),
+      );
+      if (answer?.type === "error" && code !== "no_such_room")
+        context.showToast(`${isWhole ? "Saved only on this device. " : ""}${answer.message}`, "warn");
     },
   );
 }

@@ -112,6 +112,7 @@ export function onUrgentMessages(context: UpdateContext, { messages }: Frame<"ur
   const resolved = [...all.values()].filter((message) => !isUnresolved(message));
   for (const { id } of resolved.slice(0, -RESOLVED_KEPT)) all.delete(id);
   state.attention.urgent = new IndexedList([...all.values()]);
+  state.attention.urgentFrom = "node";
   if (due) alert(context, due);
 }
 

@@ -25,6 +25,8 @@ export interface AttentionState {
   groups: Group[];
   /** The unresolved urgent messages, and some resolved ones. */
   urgent: IndexedList<UrgentMessage>;
+  /** Where `urgent` comes from. The offline copy stands in until a node has sent any. */
+  urgentFrom: "nowhere" | "copy" | "node";
   /** How many acknowledgements the node has taken since the last toast about them. */
   acknowledgedCount: number;
   /** The id of the user's last message that the node has refused to make urgent. */
@@ -43,6 +45,8 @@ export interface AttentionState {
   alarmsWhenQuiet: boolean;
   /** When to send the next of `lists.changes`, in milliseconds; null while the node cannot take one. */
   changeDueAt: number | null;
+  /** The number of the session in which the node has last sent the keywords and the ignored people. */
+  notifySettingsIn: number;
   /** Grows whenever the saved messages change. */
   savedChanges: number;
   /** The ids of the saved messages, as the node last listed them, each with whether it has a reminder. */
@@ -68,6 +72,7 @@ export function initialAttention(): AttentionState {
     alerted: [],
     groups: [],
     urgent: new IndexedList(),
+    urgentFrom: "nowhere",
     acknowledgedCount: 0,
     notUrgent: null,
     corrected: null,
@@ -78,6 +83,7 @@ export function initialAttention(): AttentionState {
     urgentWhenQuiet: true,
     alarmsWhenQuiet: false,
     changeDueAt: null,
+    notifySettingsIn: -1,
     savedChanges: 0,
     saved: {},
     savedVersion: "",

@@ -1,6 +1,6 @@
 /** The pinned, saved and newest messages that the web app keeps for an outage. PROTOCOL.md has the rules. */
 import type { Frame, Vector, WireMessage } from "../../protocol/frames";
-import type { CopiedRoom, CopiedThreads, SavedMessage } from "../../protocol/generated";
+import type { CopiedRoom, CopiedThreads, SavedMessage, UrgentMessage } from "../../protocol/generated";
 import { COPY_LIMITS, isPinned, joinThreads, merged, rootOf, type RoomCopy } from "./copiedRoom";
 import { Directory } from "./directory";
 import type { LostMessage, LostMessages } from "./lostMessages";
@@ -25,6 +25,7 @@ export interface StoredCopy {
   rooms: RoomCopy[];
   lost?: LostMessages;
   files?: CopiedFiles;
+  pages?: UrgentMessage[];
 }
 
 export interface Offline {
@@ -51,6 +52,8 @@ export class OfflineCopy {
   /** The rooms that the node has not known since its last answer. The next one may say that a restore has lost them. */
   dropped: RoomCopy[] = [];
   files: CopiedFiles = {};
+  /** The pages that the user can acknowledge. */
+  pages: UrgentMessage[] = [];
   /** The file that is being downloaded, and when to try those again that have failed. */
   fetching: string | null = null;
   readonly retryFileAt = new Map<string, number>();
@@ -63,7 +66,7 @@ export class OfflineCopy {
   syncAt = Infinity;
   /** The live changes during a request, whose answer may lack them; null while none is under way. */
   overtaking: LiveChange[] | null = null;
-  /** `urgent` is stored at once: a text has to leave the device, or the pins have changed. */
+  /** `urgent` is stored at once: a text has to leave the device, or the pins or pages have changed. */
   unstored: "nothing" | "addition" | "urgent" = "nothing";
   storedAt = 0;
   /** When the web app last had a node, or has started. */
@@ -145,6 +148,7 @@ export class OfflineCopy {
       const cutoff = now - (copied.reset.retention ?? Infinity) * DAY_US;
       if ((copied.messages[0]?.ts ?? Infinity) >= cutoff) continue;
       this.rooms.set(copied.room, { ...copied, messages: copied.messages.filter(({ ts }) => ts >= cutoff) });
+      this.pages = this.pages.filter(({ room, since }) => room !== copied.room || since >= cutoff);
       this.unstored = "urgent";
       expired.push({ type: "expired", room: copied.room, before: cutoff });
     }

@@ -6,6 +6,7 @@ import type { OfflineCopy } from "../model/offlineCopy";
 import { isSentMessage } from "../model/timeline";
 import { UpdateContext } from "../model/updateContext";
 import { joinRoom } from "../rooms/joining";
+import { showCopiedPages } from "./copiedPages";
 
 /** Most connections are back within this time. The copy may have texts that were deleted, so it is not shown sooner. */
 const SHOW_AFTER_MS = 1500;
@@ -18,6 +19,7 @@ export function showCopyWhileOffline(context: UpdateContext): void {
     if (offline.isShown) replaceCopies(context);
   }
   offline.isShown = offline.contactAt > 0 && now - offline.copy.servedAt >= SHOW_AFTER_MS;
+  if (offline.isShown) showCopiedPages(state);
   const room = offline.isShown ? currentRoom(state) : undefined;
   if (!room || room.isCopy || !offline.copy.rooms.has(room.name)) return;
   const copied = offline.copy.newest(room.name);

@@ -5,6 +5,7 @@ import { COPY_LIMITS, expireLost, OfflineCopy, type StoredCopy } from "../model/
 import { hasNode, isActiveTab, nodeTime, type State } from "../model/state";
 import { UpdateContext } from "../model/updateContext";
 import { onExpired } from "../rooms/expiry";
+import { copyPages, discardCopiedPages } from "./copiedPages";
 import { tickPinnedFiles } from "./pinnedFiles";
 
 const STORE_CHANGES_EVERY_MS = 5000;
@@ -29,6 +30,7 @@ export function discardCopy(context: UpdateContext): void {
   const { offline, rooms } = context.state;
   if (offline.isAllowed) context.addEffect({ type: "store_copy", copy: null });
   offline.copy.rooms.clear();
+  discardCopiedPages(context.state);
   offline.copy.files = {};
   offline.copy.fetching = null;
   offline.copy.dropped = [];
@@ -59,6 +61,7 @@ export function onCopyLoaded(context: UpdateContext, stored: StoredCopy): void {
   offline.lost = stored.lost ?? offline.lost;
   copy.since = stored.since;
   copy.files = stored.files ?? {};
+  copy.pages = stored.pages ?? [];
   copy.directory = stored.directory;
   copy.expire(now * 1000);
   offline.contactAt = stored.contactAt;
@@ -74,6 +77,7 @@ export function tickStoring(context: UpdateContext): void {
   if (isCurrent) offline.contactAt = Math.max(offline.contactAt, state.connection.receivedAt);
   if (now - offline.contactAt > COPY_LIMITS.expiryMs) return discardCopy(context);
   expireLost(offline, nodeTime(state));
+  copyPages(state);
   const expired = copy.expire(nodeTime(state));
   // With a connection, the node says when messages have expired.
   for (const notice of hasNode(state) ? [] : expired) {
@@ -106,6 +110,7 @@ function storeCopy(context: UpdateContext): void {
         contactAt,
         rooms: [...copy.rooms.values()],
         files: copy.files,
+        pages: copy.pages,
         lost: { ...lost, messages: lost.messages.map((message) => ({ ...message })) },
       },
     });

@@ -1,6 +1,8 @@
 /** The user's picture, full name, status and keywords. */
-import { createSignal, For, type JSX, Show } from "solid-js";
+import { createEffect, createSignal, For, type JSX, Show } from "solid-js";
+import { changesOf } from "../../machine/attention/listChanges";
 import { changeNotifySetting, nodeKeepsSettings } from "../../machine/attention/notifySettings";
+import { hasNode } from "../../machine/model/state";
 import { keywordsProblem } from "../../machine/panels/settings";
 import { setOverlay } from "../../machine/panels/ui";
 import { statusEnd } from "../../machine/people/status";
@@ -25,7 +27,7 @@ const STATUS_ENDS = [
 
 export function ProfileForm(): JSX.Element {
   const { state, run } = useChat();
-  const { request, problem, isBusy } = useRequests();
+  const { request, refusal, forgetRefusal, problem, isBusy } = useRequests();
   const own = () => state.directory.byUid(state.me?.uid ?? "");
   const form = createForm(state, "profile", () => ({
     fullName: own()?.full_name ?? "",
@@ -45,6 +47,22 @@ export function ProfileForm(): JSX.Element {
     const hasEnded = until <= (statusEnd(state, Date.now()).status_until ?? 0);
     return hasEnded ? { status } : { status, status_until: until };
   };
+  /** The last request, and the changes of the form that it has. */
+  let sent: { profile: object; changes: ReturnType<typeof form.changes> } | undefined;
+  // A request whose answer was lost may still have reached the node.
+  createEffect(() => {
+    const stored: Record<string, unknown> = { full_name: "", status: "", ...own() };
+    if (refusal()?.code !== "unavailable" || !sent) return;
+    if (Object.entries(sent.profile).some(([field, value]) => stored[field] !== value)) return;
+    forgetRefusal();
+    form.markSaved(sent.changes);
+    setSaved(true);
+  });
+  const outcome = () => {
+    if (!hasNode(state) && changesOf(state, "keywords").length > 0)
+      return "Your keywords are waiting to be sent.";
+    return isSaved() ? "Saved." : "";
+  };
   const save = async (event: SubmitEvent) => {
     event.preventDefault();
     const changes = form.changes();
@@ -56,6 +74,7 @@ export function ProfileForm(): JSX.Element {
       ...((changes.status ?? changes.statusEnd) !== undefined && statusFields()),
     };
     if (Object.keys(profile).length > 0) {
+      sent = { profile, changes };
       const answer = await request("directory", { type: "profile", ...profile });
       if (!answer) return;
       run(onDirectoryChanged, answer);
@@ -136,7 +155,7 @@ export function ProfileForm(): JSX.Element {
           Save
         </button>
         <p role="status" class="text-sm text-muted">
-          {isSaved() ? "Saved." : ""}
+          {outcome()}
         </p>
       </div>
     </form>
