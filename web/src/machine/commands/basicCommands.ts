@@ -155,12 +155,17 @@ export function topic(context: UpdateContext, room: Room, argument: string): Com
   return null;
 }
 
-/**
- * Opens the dialog for a new password. A password typed after the command is ignored, because only the dialog masks the
- * input. `/password undo` opens the list of devices instead; there, the user can undo a password reset that was made
- * from another device.
- */
-export function openPasswordDialog(context: UpdateContext, _room: Room, argument: string): null {
+/** Opens the dialog for a new password. `/password undo` opens the list of devices, which asks before it undoes a reset. */
+export function openPasswordDialog(
+  context: UpdateContext,
+  room: Room,
+  argument: string,
+): ComposerNote | null {
+  if (argument !== "" && argument !== "undo") {
+    // The words may be a password, and only the dialog masks it.
+    room.draft.text = "/password";
+    return warningNote("Your password is unchanged. Press Enter, and type the new one in the dialog.");
+  }
   setOverlay(context, { kind: argument === "undo" ? "devices" : "password" });
   return null;
 }

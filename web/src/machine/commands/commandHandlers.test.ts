@@ -4,7 +4,7 @@ import { COMMANDS, type Command } from "../../protocol/generatedCommands";
 import { changeDraft } from "../messages/composer";
 import { parseCommand } from "./commandParts";
 import { submitComposer } from "./slashCommands";
-import { findCommands } from "./commandHelp";
+import { COMMAND_HELP, findCommands } from "./commandHelp";
 import { MY_UID, only, wireMessage } from "../testFrames";
 import { TestClient } from "../testClient";
 
@@ -44,13 +44,19 @@ function outcomeOf(line: string, room = "ops") {
   const sent = client.takeSent();
   for (const { type, re = 0 } of sent) if (type === "people") client.receive({ type, re, people: [] });
   const { draft, note } = client.room(client.roomNames().includes(room) ? room : "lobby");
-  const refusal = note?.tone === "warn" && draft.text === line ? note.text : null;
+  const refusal =
+    note?.tone === "warn" && draft.text !== "" && line.startsWith(draft.text) ? note.text : null;
   return { refusal, sent, outbox: client.outbox(), overlay: client.state.overlay };
 }
 
+/** These replace the shared cases whose words only the terminal client takes. */
+const WEB_CASES: Case[] = [{ typed: "/signout all", stray: "refused" }];
+
 /** A command without words needs no case in the file. */
 function caseOf(command: Command): Case {
-  const listed = cases.commands.find(({ typed }) => parseCommand(typed).command === command);
+  const listed = [...WEB_CASES, ...cases.commands].find(
+    ({ typed }) => parseCommand(typed).command === command,
+  );
   if (listed) return listed;
   const typed = `/${command.names[0]}`;
   if (command.wordsMax > 0) throw new Error(`${typed} needs a case`);
@@ -73,6 +79,25 @@ test.each(COMMANDS.map(caseOf))(
     }
   },
 );
+
+/** The commands whose help has only fixed words, such as `[on|off]`, and no placeholder or example. */
+const FIXED_WORDS = COMMAND_HELP.filter(([, args]) => !/[A-Z\d]/.test(args)).map(([name, args]) => ({
+  name,
+  words: Array.from(args.match(/[a-z-]+/g) ?? []),
+}));
+
+test.each(FIXED_WORDS)("/$name takes the words of its help, and rejects others", ({ name, words }) => {
+  for (const stray of ["banana", "7", "others", "off 7"].filter((word) => !words.includes(word)))
+    expect(outcomeOf(`/${name} ${stray}`), stray).toEqual({
+      refusal: expect.any(String),
+      sent: [],
+      outbox: [],
+      overlay: { kind: "none" },
+    });
+  // The chat of these tests is no trial.
+  if (name !== "trial")
+    for (const word of words) expect(outcomeOf(`/${name} ${word}`).refusal, word).toBeNull();
+});
 
 test.each(cases.changes.filter(({ only }) => only === undefined))(
   "$typed only begins its change",

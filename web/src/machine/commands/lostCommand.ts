@@ -6,22 +6,21 @@ import { setOverlay } from "../panels/ui";
 import { infoNote, warningNote } from "./commandParts";
 
 export function lost(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
+  if (!["", "resend", "dismiss"].includes(argument))
+    return warningNote("Type /lost, /lost resend or /lost dismiss.");
   if (context.state.offline.lost.messages.length === 0)
     return infoNote("This device has no messages that a restore has lost.");
-  const own = resendable(context.state);
-  switch (argument) {
-    case "":
-      setOverlay(context, { kind: "lost" });
-      return null;
-    case "resend":
-      resendLost(context, own);
-      return own.length > 0
-        ? infoNote(`Sending ${own.length} again, without files.`)
-        : warningNote("None of the lost messages is yours and in an open room.");
-    case "dismiss":
-      dismissLost(context);
-      return infoNote("The lost messages are deleted from this device.");
-    default:
-      return warningNote("Type /lost, /lost resend or /lost dismiss.");
+  if (argument === "") {
+    setOverlay(context, { kind: "lost" });
+    return null;
   }
+  if (argument === "dismiss") {
+    dismissLost(context);
+    return infoNote("The lost messages are deleted from this device.");
+  }
+  const own = resendable(context.state);
+  resendLost(context, own);
+  return own.length > 0
+    ? infoNote(`Sending ${own.length} again, without files.`)
+    : warningNote("None of the lost messages is yours and in an open room.");
 }

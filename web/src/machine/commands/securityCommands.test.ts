@@ -17,7 +17,7 @@ test.each([
   ["/2fa off", { kind: "second_factor", turn: "off" }],
   ["/2fa who", { kind: "admin", list: "people", filter: "2fa:off" }],
   ["/signout all", { kind: "secure_account" }],
-  ["/signout others", { kind: "devices" }],
+  ["/signout", { kind: "devices" }],
 ])("%s opens its dialog, and changes nothing yet", (line, overlay) => {
   const client = member("administrator");
   client.submitText(line, "n1");
@@ -27,6 +27,8 @@ test.each([
 test.each<[Rank, string]>([
   ["guest", "/2fa on"],
   ["guest", "/signout all"],
+  ["member", "/signout others"],
+  ["member", "/signout 7"],
   ["member", "/2fa who"],
   ["owner", "/2fa perhaps"],
 ])("the rank %s cannot use %s", (rank, line) => {

@@ -23,11 +23,13 @@ export function secondFactor(context: UpdateContext, _room: Room, argument: stri
   return null;
 }
 
-/** The terminal client's other words, such as `others`, lead to the list of devices, which has a button for each. */
+/** The list of devices has a button for each device, and no numbers. */
 export function signOutDevices(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
   if (!context.state.isMember) return warningNote(NEEDS_PASSWORD);
-  if (!/^(|all|others|\d+)$/i.test(argument))
-    return warningNote("/signout lists your devices, and /signout all secures your account.");
+  if (!/^(all)?$/i.test(argument))
+    return warningNote(
+      "Nothing is signed out. /signout lists your devices, each with a button, and /signout all secures your account.",
+    );
   setOverlay(context, { kind: argument.toLowerCase() === "all" ? "secure_account" : "devices" });
   return null;
 }

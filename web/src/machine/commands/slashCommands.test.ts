@@ -26,10 +26,11 @@ describe("a line with a slash", () => {
     }
   });
 
-  test("/password opens the dialog, and the browser keeps nothing that was typed after it", () => {
+  test("/password rejects a password, and the browser keeps nothing of it", () => {
     const client = TestClient.inLobby();
     client.submitText("/password tea at four", "n1");
-    expect([client.state.overlay.kind, client.lobby.draft.text]).toEqual(["password", ""]);
+    expect([client.state.overlay.kind, client.lobby.note?.tone]).toEqual(["none", "warn"]);
+    expect(client.lobby.draft.text).toBe("/password");
     expect(JSON.stringify([client.effects, [...client.state.drafts]])).not.toContain("tea");
   });
 

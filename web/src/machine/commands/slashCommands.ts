@@ -83,7 +83,7 @@ function runDraftCommand(context: UpdateContext, room: Room, nonce: string): voi
   const { text } = room.draft;
   const isAboutMessage =
     targetKindOf(text) !== undefined ||
-    ["me", "also", "urgent", "ack", "delete", "msg", "open"].includes(
+    ["me", "also", "urgent", "ack", "delete", "msg", "open", "password"].includes(
       parseCommand(text).command?.names[0] ?? "",
     );
   const target = isAboutMessage ? room : (currentRoom(context.state) ?? room);

@@ -85,12 +85,27 @@ export function isCompletedByEnter({ kind, query }: Trigger, options: Completion
 }
 
 /** These come before the other commands that begin alike, so that `/a` and Enter lead to `/add`, and not to `/also`. */
-const COMMANDS_OFFERED_FIRST = ["add", "favourite", "help", "offline", "pin", "saved", "topic", "threads"];
+export const COMMANDS_OFFERED_FIRST = [
+  "add",
+  "favourite",
+  "help",
+  "offline",
+  "pin",
+  "saved",
+  "topic",
+  "threads",
+];
 
 /** Returns nothing for the complete name of a command, so that Enter runs it. */
 function completeCommands(query: string, help: HelpTable): CompletionOption[] {
   if (COMMANDS.some(({ names }) => names.includes(query) && query.length > 1)) return [];
-  const ordered = new Set([...COMMANDS_OFFERED_FIRST, ...COMMANDS.map(({ names: [name] }) => name)]);
+  // Enter runs the command whose short name is typed, such as `/r`, so the list begins with that command.
+  const meant = COMMANDS.filter(({ names }) => names.includes(query)).map(({ names: [name] }) => name);
+  const ordered = new Set([
+    ...meant,
+    ...COMMANDS_OFFERED_FIRST,
+    ...COMMANDS.map(({ names: [name] }) => name),
+  ]);
   const listed = [...ordered].filter((name) => name.startsWith(query));
   return listed.map((name) => {
     const [, hint = "", description = ""] = help.find(([other]) => other === name) ?? [];
