@@ -20,7 +20,6 @@ use crate::cli::Program;
 use crate::cli::commands::send::RoomSource;
 use crate::cli::commands::{Chat, ChatCommand};
 use crate::cli::process::exit_error::{ExitError, usage_error};
-use crate::cli::saved_chats::identity::login_name;
 use crate::cli::saved_chats::names;
 use crate::cli::settings::bundle::SettingsSource;
 use crate::cli::settings::config_layers::ConfigLayers;
@@ -160,7 +159,8 @@ fn with_room_first(mut line: Vec<OsString>, names_chat: bool) -> Result<ChatComm
     Ok(parsed)
 }
 
-/// Replaces `--chat NAME` by the addresses and the user that the name stands for.
+/// Replaces `--chat NAME` by the addresses and the user that the name stands for. Both override variables and the
+/// configuration file, which may be meant for another chat.
 fn resolve_chat_option(line: &mut Vec<OsString>) -> Result<(), ExitError> {
     let Some((at, option)) = options(line).find(|(at, option)| {
         option.starts_with("--chat=") || (*option == "--chat" && at + 1 < line.len())
@@ -175,11 +175,7 @@ fn resolve_chat_option(line: &mut Vec<OsString>) -> Result<(), ExitError> {
         .map_or((word(line, at + 1), at + 1), |name| (name, at));
     let chat = names::find(name)?;
     let mut resolved = vec![format!("--node={}", chat.addresses.join(","))];
-    let is_usual = login_name().as_ref() == Some(&chat.user);
-    if !is_usual
-        && word(line, 1) != "status"
-        && !has_option(line, "--name")
-        && !has_option(line, "--token-file")
+    if word(line, 1) != "status" && !has_option(line, "--name") && !has_option(line, "--token-file")
     {
         resolved.push(format!("--name={}", chat.user));
     }

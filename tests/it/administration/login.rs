@@ -98,6 +98,19 @@ async fn an_owner_manages_the_chat_from_a_laptop_until_logout() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_account_of_a_named_chat_overrides_a_configured_name() {
+    let team = Team::start().await;
+    team.login("olga", PASSWORD).assert_success();
+    let mut send = team
+        .home
+        .command("chat", &["send", "--chat", "acme", "ops", "rollback"]);
+    let sent = send.env("USER", "olga").env("CHAT_NAME", "ann").output();
+    ProgramOutput::from_output(&sent.unwrap()).assert_success();
+    let found = team.laptop("search rollback").assert_success();
+    assert!(found.contains("ops   olga  rollback"), "{found}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_member_signs_in_by_a_code_and_can_do_only_what_members_can() {
     let mut team = Team::start().await;
     team.login("olga", PASSWORD).assert_success();
