@@ -12,6 +12,8 @@ const LANGUAGE_CHARS_MAX: usize = 24;
 
 /// Adds the closing fence to each code block that lacks it, at the end of the text or of the block's quote. Readers would
 /// otherwise take the code for Markdown, and the names in it for mentions. A fence without any code stays as it is.
+///
+/// This is for what people type. A monitor may cut its log inside of a block, and name the people to page after it.
 pub fn close_fences(text: &str) -> String {
     let lines = Vec::from_iter(text.trim_end().split('\n'));
     let mut closed = Vec::new();

@@ -103,14 +103,9 @@ pub fn code(text: &str) -> Option<&str> {
     (last == fence.closing() && fence.quotes.is_empty() && !ends_before).then_some(code)
 }
 
-/// Returns the messages with which a text is sent: its open code blocks are closed, and it is split if it is too long.
-pub fn messages(text: &str) -> Vec<Text> {
-    split_into_messages(&close_fences(text))
-}
-
 /// Converts a text to one message or, if it is too long, to several that are split at line ends. A code block that
 /// spans a split is closed in one message and reopened in the next. A text without visible characters gives no message.
-pub fn split_into_messages(text: &str) -> Vec<Text> {
+pub fn messages(text: &str) -> Vec<Text> {
     let text = text.trim_end();
     if text.chars().count() <= TEXT_CHARS_MAX {
         return Text::parse(text).into_iter().collect();
@@ -309,7 +304,8 @@ mod tests {
         let file: Value = serde_json::from_str(file).unwrap();
         for case in file["cases"].as_array().unwrap() {
             let expected = Vec::from_iter(case["messages"].as_array().unwrap().iter().map(joined));
-            assert_eq!(split(&joined(&case["text"])), expected, "{}", case["rule"]);
+            let typed = close_fences(&joined(&case["text"]));
+            assert_eq!(split(&typed), expected, "{}", case["rule"]);
         }
     }
 

@@ -27,6 +27,23 @@ fn refusal(code: ErrorCode, message: &str) -> ErrorFrame {
 }
 
 #[test]
+fn an_open_code_block_is_closed_in_a_message_and_in_an_edit() {
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    alice.submit("```rm _old_ @ben");
+    assert_eq!(sent_texts(&alice.sent_writes()), ["```rm _old_ @ben\n```"]);
+
+    let mut alice = TestClient::in_lobby(80, 24, vec![message(1, "alice", "ls")]);
+    alice.press(KeyCode::Up);
+    alice.press(KeyCode::Home);
+    alice.submit("```rm *.tmp; ");
+    let frames = alice.sent_writes();
+    let Some(ClientFrame::Edit { text, .. }) = frames.last() else {
+        panic!("no edit in {frames:?}");
+    };
+    assert_eq!(text.as_str(), "```rm *.tmp; ls\n```");
+}
+
+#[test]
 fn an_own_message_is_shown_once_whether_event_or_acknowledgement_comes_first() {
     for message_first in [true, false] {
         let mut alice = TestClient::in_lobby(80, 24, Vec::new());

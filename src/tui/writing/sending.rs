@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use chat_markup::slack_markup::with_emoji;
 use chat_protocol::error::ErrorCode;
-use chat_protocol::outgoing_text::messages;
+use chat_protocol::outgoing_text::{close_fences, messages};
 use chat_protocol::request;
 use chat_protocol::server::{ErrorFrame, Message, Sent};
 use chat_protocol::typed_line::TypedLine;
@@ -44,7 +44,7 @@ pub fn send(state: &mut State, text: &str, reply_to: Option<MessageId>) -> Outco
 
 /// Returns the messages that a text becomes.
 pub(crate) fn split(text: &str) -> Result<Vec<Text>, String> {
-    let parts = messages(&with_emoji(text));
+    let parts = messages(&with_emoji(&close_fences(text)));
     if (1..=PARTS_MAX).contains(&parts.len()) {
         Ok(parts)
     } else {
@@ -86,7 +86,9 @@ pub(crate) fn send_parts(
 
 /// Edits one of the user's messages, unless the text is unchanged.
 pub fn edit(state: &mut State, id: MessageId, text: &str) -> Outcome {
-    let text = parse(text)?;
+    let (words, files) = file_lines::split(&id, text);
+    let lines = files.iter().map(|file| &*file.line);
+    let text = parse(&file_lines::join(&close_fences(words), lines))?;
     let held = state.room().and_then(|room| room.timeline.message(&id));
     let held = held.and_then(|message| message.text.as_deref());
     if unsent::pending_text(state, &id).or(held) == Some(text.as_str()) {

@@ -10,6 +10,7 @@
  */
 import type { UserRef, Vector } from "../../protocol/frames";
 import type { MemberInfo, NamedUser, ThreadSummary } from "../../protocol/generated";
+import { closeFences } from "../../text/fences";
 import {
   type Counting,
   newCounting,
@@ -325,9 +326,9 @@ export function mentionCount(room: Room): number {
   return isConversation(room) ? room.unread : room.mentions;
 }
 
-/** Returns the text of a message with links to files: each link has a line at the end. */
+/** Returns the text with which a draft is sent: its code blocks are closed, and each link to a file has a line at the end. */
 export function wholeText({ text, links = [] }: Pick<Draft, "text" | "links">): string {
-  return (links.length > 0 && text.trim() === "" ? links : [text, ...links]).join("\n");
+  return (links.length > 0 && text.trim() === "" ? links : [closeFences(text), ...links]).join("\n");
 }
 
 /** Returns the key under which the browser saves the draft of a room or a thread. */
