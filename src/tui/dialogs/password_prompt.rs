@@ -117,6 +117,12 @@ pub(crate) fn use_owner_code(state: &mut State, code: TicketCode) -> Outcome {
     if state.me.as_ref().is_some_and(|me| me.member) {
         return team::become_owner(state, code);
     }
+    // An invite-only chat has no guests. This session only shows the statistics of a node on this machine.
+    if let Some(me) = state.me.as_ref().filter(|_| !state.shell.is_chat_open) {
+        let name = UserName::parse(&me.name).map_err(|refusal| refusal.message)?;
+        use_code(state, code.as_str(), name);
+        return Ok(());
+    }
     ask_for_new(state)?;
     state.account.owner_code = Some(code);
     if let Overlay::Password(prompt) = &mut state.overlay {

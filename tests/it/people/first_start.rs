@@ -10,6 +10,7 @@ use tokio::time::{Duration, sleep, timeout};
 
 use crate::support::people::{accepted, sign_in};
 use crate::support::programs::{DEADLINE, RunningProgram, Workspace, path_str};
+use crate::support::terminal::{HomeDir, Terminal};
 use crate::support::{Client, reusable_address};
 
 const PASSWORD: &str = "tea at four o'clock";
@@ -286,4 +287,27 @@ fn a_restart_without_its_options_says_what_is_missing_and_how_scripts_get_in() {
     for words in ["only with --https chat.example", "chat app create NAME"] {
         assert!(text.contains(words), "{text}");
     }
+}
+
+#[test]
+fn the_owners_code_works_in_a_terminal_on_the_machine_of_the_node() {
+    let space = Workspace::new();
+    let mut up = Up::spawn(&space, "0", &["--team", "Acme"]);
+    let (text, ready) = up.started();
+    let node = ready["nodes"][0]["listen"].as_str().unwrap();
+    // With the operator's folders, the client finds the node's token, and gets a session for the statistics.
+    let state = space.path(".local/state");
+    let data = space.path(".local/share");
+    let folders = [
+        ("XDG_STATE_HOME", path_str(&state)),
+        ("XDG_DATA_HOME", path_str(&data)),
+    ];
+    let home = HomeDir::new();
+    let nodes = [node.parse().unwrap()];
+    let mut olga = Terminal::start_with(&home, "olga", &nodes, (100, 30), &folders);
+    olga.wait_for_text("as a guest");
+    olga.say(&format!("/code {}", code_in(&text)));
+    olga.wait_for_text("password");
+    olga.choose_password(PASSWORD);
+    olga.wait_for_text("You own Acme");
 }

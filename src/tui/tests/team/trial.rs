@@ -38,6 +38,7 @@ fn a_guest_with_a_full_name_becomes_the_owner_after_choosing_a_password() {
 #[test]
 fn a_cancelled_code_is_forgotten_and_a_member_needs_no_new_password() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    alice.state.shell.is_chat_open = true;
     use_owner_code(&mut alice);
     alice.press(KeyCode::Esc);
     alice.submit("/password");
