@@ -99,6 +99,9 @@ pub(super) fn codes(state: &mut State, arguments: &str) -> Outcome {
 }
 
 pub(super) fn nick(state: &mut State, arguments: &str) -> Outcome {
+    if arguments.is_empty() {
+        return reject("/nick NAME changes your name");
+    }
     let proposed = team::accept_full_name(state, arguments);
     let name = UserName::parse(proposed.as_deref().unwrap_or(arguments))
         .map_err(|refusal| refusal.message)?;
@@ -122,6 +125,9 @@ pub(super) fn sign_in(state: &mut State, arguments: &str) -> Outcome {
     if state.offline.other_server.is_some() {
         other_server::ask_to_sign_in(state, UserName::parse(arguments).ok());
         return Ok(());
+    }
+    if arguments.is_empty() {
+        return reject("/signin NAME signs you in with that account");
     }
     let name = UserName::parse(arguments).map_err(|refusal| refusal.message)?;
     if state
