@@ -13,6 +13,9 @@ const FILTER_PREFIXES: [&str; 7] = ["has:", "on:", "from:", "room:", "in:", "bef
 /// The number of characters of context to keep before the first match, when the start of a long text is cut off.
 const LEADING_CHARS: usize = 12;
 
+/// This stroke lengthens an Arabic letter, and searches ignore it.
+const TATWEEL: char = '\u{640}';
+
 /// Returns the words of a query in lower case and without accents. A quoted phrase counts as one word, and a trailing
 /// `*` is dropped. Filters, and what a minus excludes, are left out.
 pub fn query_words(query: &str) -> Vec<String> {
@@ -119,7 +122,9 @@ fn begins_word(before: &str, after: &str) -> bool {
 
 /// Returns the text in lower case and without accents.
 fn folded(text: &str) -> String {
-    let letters = text.nfd().filter(|c| !is_combining_mark(*c));
+    let letters = text
+        .nfd()
+        .filter(|c| !is_combining_mark(*c) && *c != TATWEEL);
     letters.collect::<String>().to_lowercase()
 }
 
@@ -153,6 +158,7 @@ mod tests {
             ["disk", "DISK"]
         );
         assert_eq!(hits("Café, 負荷分散", "cafe 分散"), ["Café", "分散"]);
+        assert_eq!(hits("שָׁלוֹם كتـاب", "שלום كتاب"), ["שָׁלוֹם", "كتـاب"]);
         assert_eq!(hits("the disk\n is  full", "\"disk is\""), ["disk is"]);
         assert_eq!(
             hits("서버가 9fceb02d0ae5", "서버 9fceb02"),
