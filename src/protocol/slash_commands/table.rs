@@ -212,7 +212,8 @@ slash_commands! {
                web {}
                telnet { help: "get a sign-in code for another device, or sign in here with one" };
         Codes ["codes"] "[off ID]", 2, "list sign-in codes and invitations, or revoke one"
-            => terminal {} web { arguments: "", words_max: 0 };
+            => terminal {}
+               web { arguments: "", words_max: 0, help: "list sign-in codes and invitations, with buttons that revoke them" };
         // The other clients save their token themselves.
         Token ["token"] "", 0, "this device's token, to save as your client's password"
             => irc {};

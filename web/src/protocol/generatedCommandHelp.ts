@@ -83,7 +83,7 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
     ["nick","[NAME]","change your name"],
     ["whoami","","your name, your node and the connection"],
     ["code","[CODE]","a QR code that signs you in on another device; with a code, use it here"],
-    ["codes","","list sign-in codes and invitations, or revoke one"],
+    ["codes","","list sign-in codes and invitations, with buttons that revoke them"],
     ["devices","","where you are signed in"],
     ["signout","[all]","sign out other devices; all secures your account after somebody has used it"],
     ["logout","","sign out here, and delete what this device has stored"],
