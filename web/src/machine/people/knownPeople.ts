@@ -31,7 +31,8 @@ export function knownPeople({ me, rooms, directory }: State): KnownPerson[] {
   for (const { members } of rooms) for (const member of members) add(member.name, member.uid);
   for (const { timeline } of rooms)
     for (const item of timeline.slice(Math.max(0, timeline.length - RECENT_MESSAGES), timeline.length))
-      if (item.kind === "message") add(directory.byUid(item.uid)?.name ?? item.from, item.uid);
+      if (item.kind === "message" && !item.deleted)
+        add(directory.byUid(item.uid)?.name ?? item.from, item.uid);
   for (const { name } of rooms) if (isDirect(name) && !name.startsWith("@=")) add(name.slice(1), null);
   return [...found.values()];
 }

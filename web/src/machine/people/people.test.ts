@@ -6,7 +6,7 @@ import { initialState } from "../model/state";
 import { toggleIgnore } from "../rooms/muting";
 import { openRoom } from "../rooms/rooms";
 import { TestClient } from "../testClient";
-import { BOB, LENA, MY_UID, only, roomFrame, wireMessage } from "../testFrames";
+import { BOB, LENA, MY_UID, only, roomFrame, updateFrame, wireMessage } from "../testFrames";
 import { externalLabel, findPeople, knownPeople, userRef } from "./knownPeople";
 import { mentionedNonMembers } from "./mentionedNonMembers";
 import { canClose, decidesAbout, keepsOrder } from "./personActions";
@@ -37,6 +37,20 @@ test("the room and the directory follow who comes, is away, and goes", () => {
   }
 });
 
+test("a member who is online without having the room open is listed as online", () => {
+  const { state } = TestClient.member();
+  const members = [BOB, LENA].map(({ name, uid }) => ({ name, uid }));
+  expect(roomPeople(state, { ...newRoom("&leads"), members })).toEqual([LENA, BOB]);
+});
+
+test("an author whose messages are all deleted is not suggested", () => {
+  const client = TestClient.member([wireMessage(1, { from: "ada", uid: "ada" })]);
+  const isSuggested = () => knownPeople(client.state).some(({ name }) => name === "ada");
+  expect(isSuggested()).toBe(true);
+  client.receive(updateFrame(2, "ada.1", { deleted: true }));
+  expect(isSuggested()).toBe(false);
+});
+
 test("a room's members are read in pages, follow notices, and are listed after those who are online", () => {
   const client = TestClient.member();
   const { state, lobby } = client;
@@ -51,9 +65,9 @@ test("a room's members are read in pages, follow notices, and are listed after t
   }));
   client.run(requestMembers, "lobby");
   expect(client.answer()).toMatchObject([{ bounded: true }, { after: "lena" }]);
-  expect(names()).toEqual(["mia,bob,lena", ""]);
+  expect(names()).toEqual(["lena,mia,bob", ""]);
   client.receive({ type: "member_changed", room: "lobby", user: BOB, member: false });
-  expect(names()).toEqual(["mia,lena", "bob"]);
+  expect(names()).toEqual(["lena,mia", "bob"]);
   client.node.override("room_members", ({ type, room }) => ({ type, room, members: [], partial: true }));
   client.run(requestMembers, "lobby");
   client.answer();

@@ -37,11 +37,13 @@ function requestPage(context: UpdateContext, name: string, soFar: UserRef[] = []
 /** Returns the room's members and the guests who are online in it: first who is online, then by name. */
 export function roomPeople({ directory, onDemand }: State, room: Room): RoomPerson[] {
   const people = new Map<string, RoomPerson>();
-  for (const { name, uid } of room.members) people.set(uid, { name, uid, presence: "offline" });
+  // A member can be online without having this room open.
+  for (const { name, uid } of room.members)
+    people.set(uid, { name, uid, presence: directory.byUid(uid)?.presence ?? "offline" });
   for (const { name, uid } of room.openMembers ?? []) {
     const person = directory.byUid(uid);
     if (person ? !person.guest : onDemand.lacksPeople)
-      people.set(uid, { name: person?.name ?? name, uid, presence: "offline" });
+      people.set(uid, { name: person?.name ?? name, uid, presence: person?.presence ?? "offline" });
   }
   for (const { name, uid, away } of room.users)
     people.set(uid, { name, uid, presence: away ? "away" : "online" });
