@@ -1,25 +1,44 @@
 /** The details of one row, and the changes that the user may make to it. */
 import { createSignal, For, onMount, Show, type JSX } from "solid-js";
+import { createStore, reconcile, unwrap } from "solid-js/store";
+import { TRANSIENT_ERRORS } from "../../machine/model/outboxEntry";
+import { ask } from "../../machine/people/accountRequests";
 import type { Form, ListName, RowDetails } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
-import { LoadProblem, useRequests } from "../parts/accountParts";
+import { useChat } from "../context";
+import { LoadProblem } from "../parts/accountParts";
 import { cellText } from "./cells";
 import { Change } from "./Change";
 import { CellView, clientZone, FormButtons, Step } from "./parts";
+import { useAdminRefresh } from "./useAdminRefresh";
 
 export function Details(props: {
   list: ListName;
   id: string;
   close: (hasChanged: boolean) => void;
 }): JSX.Element {
-  const { request, problem } = useRequests();
-  const [item, setItem] = createSignal<RowDetails | null>();
+  const { state, run } = useChat();
+  // A reload changes the details in place, so that their buttons keep the focus.
+  const [loaded, setLoaded] = createStore<{ item?: RowDetails | undefined }>({});
+  const item = () => loaded.item;
+  const [problem, setProblem] = createSignal<string | null>(null);
   const [form, setForm] = createSignal<Form>();
-  const ask = () =>
-    request("admin_details", { type: "admin_item", list: props.list, id: props.id, zone: clientZone() });
-  const load = async () => setItem(await ask());
-  const reload = async ({ label }: Form) => (await ask())?.actions.find((action) => action.label === label);
+  const askDetails = () =>
+    ask(run, "admin_details", { type: "admin_item", list: props.list, id: props.id, zone: clientZone() });
+  const load = async () => {
+    const answer = await askDetails();
+    // The open form shows the item's title, and may have removed the item.
+    if (form()) return;
+    setProblem(answer.type === "error" ? answer.message : null);
+    if (answer.type !== "error") setLoaded("item", reconcile(answer, { key: "label", merge: true }));
+    else if (!TRANSIENT_ERRORS.has(answer.code)) setLoaded("item", undefined);
+  };
+  const reload = async ({ label }: Form) => {
+    const answer = await askDetails();
+    return answer.type === "error" ? undefined : answer.actions.find((action) => action.label === label);
+  };
   onMount(load);
+  useAdminRefresh(state, () => form() === undefined, load);
   const back = () => props.close(false);
   return (
     <Show
@@ -30,7 +49,7 @@ export function Details(props: {
           <button class="mb-3 rounded text-accent pointer-coarse:min-h-11" onClick={back}>
             ← Back to the list
           </button>
-          <Show when={item()} fallback={<LoadProblem text={problem()} retry={load} />}>
+          <Show when={item()}>
             {(shown) => (
               <>
                 <h3 class="remote mb-3 text-base font-semibold">{sanitizeLine(shown().title)}</h3>
@@ -47,11 +66,12 @@ export function Details(props: {
                   </For>
                 </dl>
                 <div class="mt-5 flex flex-wrap gap-2">
-                  <FormButtons forms={shown().actions} open={setForm} />
+                  <FormButtons forms={shown().actions} open={(action) => setForm(unwrap(action))} />
                 </div>
               </>
             )}
           </Show>
+          <LoadProblem text={problem()} retry={load} />
         </Step>
       }
     >

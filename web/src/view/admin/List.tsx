@@ -1,11 +1,13 @@
 /** One of the node's lists, with its filters. A row's details or a form take its place while they are open. */
 import { createSignal, Index, Show, untrack, type JSX } from "solid-js";
+import { unwrap } from "solid-js/store";
 import type { Form, FormField, ListName, Table } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
+import { useChat } from "../context";
 import { LoadProblem, QUIET_BUTTON } from "../parts/accountParts";
 import { Change } from "./Change";
 import { Details } from "./Details";
-import { FormButtons } from "./parts";
+import { clientZone, FormButtons } from "./parts";
 import { Rows } from "./Rows";
 import { useTable } from "./useTable";
 
@@ -28,20 +30,23 @@ export function List(props: ListProps): JSX.Element {
   const [opened, setOpened] = createSignal<string | Form | undefined>(untrack(() => props.row));
   const filter = () =>
     [typed(), ...Object.entries(chosen()).map(([key, value]) => value && `${key}:${value}`)].join(" ").trim();
-  const { table, load, problem, isBusy } = useTable(
-    () => props.list,
-    () => `${props.scope ?? ""} ${filter()}`,
-  );
+  const { table, load, loadMore, problem, isBusy } = useTable(useChat(), {
+    list: () => props.list,
+    filter: () => `${props.scope ?? ""} ${filter()}`,
+    zone: clientZone,
+    isShown: () => opened() === undefined,
+  });
   let list: HTMLElement | undefined;
   let opener: HTMLElement | undefined;
   const open = (step: string | Form) => {
     opener = document.activeElement as HTMLElement;
-    setOpened(step);
+    // A reload must not change the form while the user fills it in.
+    setOpened(structuredClone(unwrap(step)));
   };
   const close = (hasChanged: boolean) => {
+    if (hasChanged) load();
     setOpened();
     (!hasChanged && opener?.isConnected ? opener : list)?.focus();
-    if (hasChanged) void load();
   };
   return (
     <>
@@ -91,11 +96,9 @@ export function List(props: ListProps): JSX.Element {
         <Show when={problem() === null && props.list !== "settings"}>
           <div class="mt-3 flex items-center gap-3 text-xs text-muted">
             <Show when={table()?.next}>
-              {(next) => (
-                <button class={`flex-none text-ink ${QUIET_BUTTON}`} onClick={() => void load(next())}>
-                  Show more
-                </button>
-              )}
+              <button class={`flex-none text-ink ${QUIET_BUTTON}`} onClick={loadMore}>
+                Show more
+              </button>
             </Show>
             <p role="status" class="remote whitespace-pre-line">
               {summary(table(), filter() !== "").join(props.list === "shifts" ? "\n" : " ")}
