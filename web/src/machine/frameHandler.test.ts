@@ -63,7 +63,7 @@ test.each<[ServerFrame, object]>([
     { type: "topic", room: "lobby", topic: "tea", user: "bob", ts: 1, origin: ORIGIN, seq: 1 },
     { rooms: [{ topic: "tea" }] },
   ],
-  [updateFrame(1, "bob.1", {}), { rooms: [{ pinChanges: 1 }] }],
+  [updateFrame(1, "bob.1", { reactions: {} }), { rooms: [{ pinChanges: 1 }] }],
   [{ type: "expired", before: 7 }, { rooms: [{ expiredBefore: 7 }] }],
   [errorFrame("forbidden"), { toasts: [{ tone: "warn" }] }],
   [

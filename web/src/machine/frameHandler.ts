@@ -3,7 +3,7 @@ import type { Frame, ServerFrame } from "../protocol/frames";
 import { COUNT_TIMEOUT_MS, RESPONSE_TIMEOUT_MS, SPREAD_MS } from "../protocol/limits";
 import { tooOldText } from "../protocol/serverVersion";
 import { requestNewest, applyDeferred, onHistory, reopen } from "./messages/history";
-import { updateLinked } from "./messages/linkedMessages";
+import { removeFromLists, updateLists } from "./messages/liveLists";
 import { endSubscription, isSessionFull } from "./model/subscriptions";
 import { noteForCopy } from "./offline/syncing";
 import { onAround, onAroundRefused } from "./rooms/jump";
@@ -44,7 +44,7 @@ import { onThreadCalled, onThreadsChanged, onThreadState } from "./threads/follo
 export function onFrame(context: UpdateContext, frame: ServerFrame): void {
   updateNodeReachable(context, frame);
   noteForCopy(context, frame);
-  updateLinked(context.state, frame);
+  updateLists(context.state, frame);
   const request = takeRequest(context, frame);
   if (request?.kind === "callback") request.onAnswer(frame, context);
   switch (frame.type) {
@@ -220,7 +220,10 @@ function onError(context: UpdateContext, error: Frame<"error">, request: Pending
 function onJoinError(context: UpdateContext, error: Frame<"error">, name: string): void {
   const room = findRoom(context.state, name);
   if (!room) return;
-  if (error.code === "no_such_room") return onNoSuchRoom(context, name);
+  if (error.code === "no_such_room") {
+    removeFromLists(context.state, (listed) => listed === name);
+    return onNoSuchRoom(context, name);
+  }
   endSubscription(room);
   if (room.phase === "loading") room.phase = "none";
   if (TRANSIENT_ERRORS.has(error.code))
@@ -267,10 +270,9 @@ function onDisconnect(context: UpdateContext, frame: Frame<"disconnect">): void 
     const { state } = context;
     for (const { name } of [...state.rooms]) if (isPrivate(name)) loseRoom(context, name, frame.message);
     // Search results and mentions also come from private rooms that are not open here.
-    state.search.results = state.search.results.filter(({ room }) => !isPrivate(room));
-    forgetTextsIn(state.attention, isPrivate);
-    state.lossCount++;
+    removeFromLists(state, isPrivate);
     state.linked = {};
+    forgetTextsIn(state.attention, isPrivate);
   }
   // After `banned` and `kicked`, the web app must not reconnect by itself. `banned`: an administrator has removed the
   // user, who can still read the loaded messages of public rooms. `kicked`: the chat is now closed to guests, and the

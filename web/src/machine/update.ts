@@ -31,6 +31,7 @@ import { expireToasts } from "./panels/ui";
 import { expireTyping } from "./people/presence";
 import { noticeSleep, onWatchedChanged, tickReadMarkers } from "./attention/unread";
 import { onPressed, tickSeen } from "./attention/alerts";
+import { expireAnnouncement } from "./attention/notifications";
 import { tickRooms } from "./rooms/rooms";
 import { nodeTime, type State } from "./model/state";
 import { UpdateContext } from "./model/updateContext";
@@ -113,6 +114,7 @@ function tick(context: UpdateContext): void {
   tickConnection(context);
   expireTyping(context);
   expireToasts(context);
+  expireAnnouncement(context);
   tickTabs(context);
   context.state.directory = context.state.directory.withoutEndedStatuses(nodeTime(context.state));
   tickStoring(context);

@@ -25,6 +25,9 @@ import {
 } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 
+/** How long a text for screen readers stays in the page. */
+const ANNOUNCEMENT_MS = 5000;
+
 /** Maximum number of notifications to show at once: after a long absence there may be many mentions. */
 const NOTIFICATIONS_MAX = 3;
 
@@ -112,7 +115,7 @@ function alertForMissed(context: UpdateContext, room: Room, body: string): void 
   const { state } = context;
   if (isSilenced(state, context.now * 1000) || !isActiveTab(state)) return;
   const title = sanitizeLine(titleOf(room));
-  state.announcement = `${title}: ${body}`;
+  setAnnouncement(state, `${title}: ${body}`);
   if (state.sound) context.addEffect({ type: "play_sound" });
   const shown = context.effects.filter((effect) => effect.type === "notify");
   if (state.notify === "on" && shown.length < NOTIFICATIONS_MAX)
@@ -148,9 +151,20 @@ export function announce(state: State, room: Room, { from, uid, text = "", reply
   const elsewhere = isDirect(room.name) ? " in a direct message" : ` in ${placeName(state, room.name)}`;
   const place =
     room.name !== state.current ? elsewhere : reply_to && foldsRepliesIn(state, room) ? " in a thread" : "";
-  state.announcement = sanitizeLine(
-    `${state.directory.markedName(from, uid)}${place}: ${toOneLine(withFileNames(text))}`,
+  setAnnouncement(
+    state,
+    sanitizeLine(`${state.directory.markedName(from, uid)}${place}: ${toOneLine(withFileNames(text))}`),
   );
+}
+
+function setAnnouncement(state: State, text: string): void {
+  state.announcement = text;
+  state.announcedAt = state.updatedAt;
+}
+
+/** A screen reader has taken the text by now. It must not stay in the page, where it would outlast its message. */
+export function expireAnnouncement({ state, now }: UpdateContext): void {
+  if (now - state.announcedAt >= ANNOUNCEMENT_MS) state.announcement = "";
 }
 
 function showNotification(context: UpdateContext, room: Room, message: WireMessage): void {

@@ -1,9 +1,7 @@
 /** Fetches the messages to which links lead. They stay in memory only, so no preview outlives a deletion. */
-import type { ServerFrame } from "../../protocol/frames";
 import { TRANSIENT_ERRORS } from "../model/outboxEntry";
-import { findRoom, hasNode, type State } from "../model/state";
+import { findRoom, hasNode } from "../model/state";
 import { UpdateContext } from "../model/updateContext";
-import { changeOf } from "../model/wireMessages";
 import { getsLiveEvents } from "../model/subscriptions";
 
 const LINKED_MAX = 200;
@@ -30,19 +28,4 @@ function fetchLinked(context: UpdateContext, id: string): void {
     if (!answer || (answer.type === "error" && TRANSIENT_ERRORS.has(answer.code))) entry.askedAt = 0;
     else entry.message = answer.type === "linked_message" ? answer.message : null;
   });
-}
-
-export function updateLinked({ linked }: State, frame: ServerFrame): void {
-  if (frame.type === "message_update") {
-    const entry = linked[frame.id];
-    const { text, edited = 0 } = changeOf(frame);
-    if (entry?.message && text !== undefined && edited >= (entry.message.edited ?? 0))
-      Object.assign(entry.message, { text, edited });
-    if (entry && frame.deleted) entry.message = null;
-  } else if (frame.type === "session") for (const entry of Object.values(linked)) entry.askedAt = 0;
-  else if (frame.type === "expired")
-    for (const entry of Object.values(linked)) {
-      const { room, ts = Infinity } = entry.message ?? {};
-      if (ts < frame.before && room === (frame.room ?? room)) entry.message = null;
-    }
 }

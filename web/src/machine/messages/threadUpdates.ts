@@ -62,9 +62,9 @@ export function changeMessage(context: UpdateContext, room: Room, id: string, ch
     if (change.deleted && place.draft.editing === id) endEditOfDeleted(context, place);
   }
   if (change.deleted) markChanged(room, id);
-  room.pinChanges++;
-  if (context.state.panel === "threads" && (change.deleted || change.text !== undefined))
-    context.state.attention.threadChanges++;
+  if (change.reactions) room.pinChanges++;
+  // The list of threads counts replies that it does not show.
+  if (context.state.panel === "threads" && change.deleted) context.state.attention.threadChanges++;
 }
 
 function markChanged(room: Room, id: string): void {

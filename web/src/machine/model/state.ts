@@ -13,6 +13,7 @@ import { initialAttention, type AttentionState } from "./attention";
 import type { CodeQuestion } from "./codeQuestion";
 import { initialConnection, type Connection, type PendingRequest } from "./connection";
 import { Directory } from "./directory";
+import { ChangePosition } from "./listChanges";
 import { noLostMessages } from "./lostMessages";
 import { type Offline, OfflineCopy } from "./offlineCopy";
 import type { OutboxEntry, UnreplicatedMessage } from "./outboxEntry";
@@ -290,8 +291,10 @@ export interface State {
   sessionCount: number;
   /** The number of mentions that the user saw arrive. They change no count, but the list of mentions. */
   notificationCount: number;
-  /** How often the user has lost access to rooms. A view with texts of several rooms then drops what it has. */
+  /** How often the user has lost access to rooms. The previews of links then ask for their messages again. */
   lossCount: number;
+  /** The end of the stream of changes that the open lists of messages follow. */
+  listChanges: ChangePosition;
   /** The message of a link that the web app opens as soon as the user is signed in. */
   linkedMessage: string | null;
   panel: Panel;
@@ -358,6 +361,8 @@ export interface State {
   toasts: Toast[];
   /** The text for screen readers to announce: the newest message that is in the open room, or that notifies. */
   announcement: string;
+  /** When `announcement` was set, in milliseconds. */
+  announcedAt: number;
 }
 
 /** The state that the browser saved during the last visit. */
@@ -425,6 +430,7 @@ export function initialState(): State {
     sessionCount: 0,
     notificationCount: 0,
     lossCount: 0,
+    listChanges: new ChangePosition(),
     linkedMessage: null,
     panel: "none",
     panelBelow: "none",
@@ -484,6 +490,7 @@ export function initialState(): State {
     jumpCount: 0,
     toasts: [],
     announcement: "",
+    announcedAt: 0,
   };
 }
 

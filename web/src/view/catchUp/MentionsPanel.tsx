@@ -1,11 +1,12 @@
 /** The mentions of the user and the replies to the user, in all rooms. */
-import { createMemo, type JSX } from "solid-js";
+import { type JSX } from "solid-js";
 import { createStore } from "solid-js/store";
 import { countingFields, unreadReplies } from "../../machine/attention/mentions";
 import { useChat } from "../context";
 import { useRequests } from "../parts/accountParts";
 import { MessageCard } from "../parts/MessageCard";
-import { MessageCards, type CardPage } from "../parts/MessageCards";
+import type { CardPage } from "../parts/liveList";
+import { MessageCards } from "../parts/MessageCards";
 import { SidePanel } from "../parts/SidePanel";
 
 export function MentionsPanel(): JSX.Element {
@@ -25,16 +26,16 @@ export function MentionsPanel(): JSX.Element {
   const hasMentions = (name: string) =>
     state.rooms.some((room) => room.name === name && room.mentions > 0) ||
     state.attention.unreadThreads.all.some(({ room }) => room === name);
-  const version = createMemo(
-    () =>
-      `${state.sessionCount} ${state.notificationCount} ${unreadReplies(state)} ${state.rooms.map((room) => room.mentions).join()}`,
-  );
   return (
     <SidePanel title="Mentions and replies">
       <MessageCards
         load={load}
-        version={version()}
-        losses={state.lossCount}
+        messagesOf={(message) => [message]}
+        membership={() => [
+          state.notificationCount,
+          unreadReplies(state),
+          state.rooms.map((room) => room.mentions),
+        ]}
         problem={problem()}
         empty="When somebody mentions you or replies to you in a room, you find it here."
       >

@@ -1,5 +1,5 @@
 /** The files of the current room, the newest first. */
-import { createMemo, createSignal, For, onCleanup, Show, type JSX } from "solid-js";
+import { createSignal, For, onCleanup, Show, type JSX } from "solid-js";
 import { isIgnored } from "../../machine/attention/ignoring";
 import { placeName, type Room } from "../../machine/model/state";
 import { isSentMessage } from "../../machine/model/timeline";
@@ -13,7 +13,8 @@ import { serverUrl } from "../../transport/address";
 import { useChat } from "../context";
 import { useRequests } from "../parts/accountParts";
 import { formatClock, formatDay } from "../parts/displayTime";
-import { MessageCards, type CardPage } from "../parts/MessageCards";
+import type { CardPage } from "../parts/liveList";
+import { MessageCards } from "../parts/MessageCards";
 import { SidePanel } from "../parts/SidePanel";
 import { DownloadLink, isPlainClick, Thumbnail, viewImage } from "./fileParts";
 import { Bubble } from "../parts/icons";
@@ -47,10 +48,10 @@ export function FilesPanel(props: { room: Room }): JSX.Element {
     return { messages, next: page.more ? page.messages.at(-1)?.ts : undefined };
   };
   // The list is loaded again when a file comes or goes among the room's loaded messages, and until it is complete.
-  const version = createMemo(() => {
+  const membership = () => {
     const files = props.room.timeline.filter(isSentMessage).flatMap(filesOf);
-    return `${state.sessionCount} ${incompleteLoads()} ${files.length} ${files.at(-1)?.path}`;
-  });
+    return [incompleteLoads(), files.length, files.at(-1)?.path];
+  };
   return (
     <SidePanel title="Files" detail={sanitizeLine(placeName(state, props.room.name))}>
       <Show when={isIncomplete()}>
@@ -60,7 +61,8 @@ export function FilesPanel(props: { room: Room }): JSX.Element {
       </Show>
       <MessageCards
         load={load}
-        version={version()}
+        messagesOf={(message) => [message]}
+        membership={membership}
         problem={problem()}
         empty="There are no files here yet. Paste or drop one, or choose the paperclip."
       >

@@ -1,5 +1,5 @@
 /** Shows an image as large as the window allows, and leads to the room's other images. */
-import { createSignal, Show, untrack, type JSX } from "solid-js";
+import { createEffect, createMemo, createSignal, Show, untrack, type JSX } from "solid-js";
 import type { Overlay } from "../../machine/model/state";
 import { setOverlay } from "../../machine/panels/ui";
 import type { Attachment } from "../../text/fileLinks";
@@ -13,6 +13,7 @@ import { Close } from "../parts/icons";
 import { Modal } from "../parts/Modal";
 import { Left, NewTab, Right } from "./fileIcons";
 import { BACKDROP, DownloadLink, isLong, useFileSource, watchImage } from "./fileParts";
+import { useLiveImages } from "./useLiveImages";
 
 /** A finger that moves this far sideways changes the image. */
 const SWIPE_PX = 60;
@@ -22,16 +23,24 @@ const DARK =
   "[--color-accent:#9aa8ff] [--color-bad:#ff9a91] [--color-hover:#26282d] [--color-ink:#e9e8e4] [--color-muted:#a3a29d] [--color-shade:#101113]";
 
 export function ImageViewer(props: { overlay: Extract<Overlay, { kind: "image" }> }): JSX.Element {
-  const { run } = useChat();
-  const { images, path, back } = untrack(() => ({ ...props.overlay }));
-  const [at, setAt] = createSignal(images.findIndex((image) => image.path === path));
+  const chat = useChat();
+  const { run } = chat;
+  const { images: opened, path, back } = untrack(() => ({ ...props.overlay }));
+  const [image, setImage] = createSignal(opened.find((one) => one.path === path) as Attachment);
+  const images = useLiveImages(chat, opened, () => image().path);
+  const at = createMemo(() => images().indexOf(image()));
   const [isZoomed, setZoomed] = createSignal(false);
-  const image = () => images[at()] as Attachment;
   const close = () => run(setOverlay, back);
+  createEffect(() => {
+    if (at() >= 0) return;
+    close();
+    run((context) => context.showToast("The image is no longer available."));
+  });
   const step = (by: number) => {
-    if (!images[at() + by]) return;
+    const next = images()[at() + by];
+    if (!next) return;
     setZoomed(false);
-    setAt(at() + by);
+    setImage(next);
     frame.scrollTo(0, 0);
   };
   let frame!: HTMLDivElement;
@@ -50,15 +59,15 @@ export function ImageViewer(props: { overlay: Extract<Overlay, { kind: "image" }
           <div class="min-w-0 flex-1" aria-live="polite">
             <h2 class="remote truncate font-semibold">{sanitizeLine(image().name)}</h2>
             <p class="truncate text-xs text-muted">
-              {images.length > 1 ? `${at() + 1} of ${images.length} · ` : ""}
+              {images().length > 1 ? `${at() + 1} of ${images().length} · ` : ""}
               {image().pixels?.width} × {image().pixels?.height} · {formatSize(image().size)}
             </p>
           </div>
-          <Show when={images.length > 1}>
+          <Show when={images().length > 1}>
             <StepButton label="Previous image" isAtEnd={at() === 0} step={() => step(-1)}>
               <Left />
             </StepButton>
-            <StepButton label="Next image" isAtEnd={at() === images.length - 1} step={() => step(1)}>
+            <StepButton label="Next image" isAtEnd={at() === images().length - 1} step={() => step(1)}>
               <Right />
             </StepButton>
           </Show>

@@ -9,7 +9,8 @@ import { useChat } from "../context";
 import { useRequests } from "../parts/accountParts";
 import { formatMoment } from "../parts/displayTime";
 import { MessageCard } from "../parts/MessageCard";
-import { MessageCards, type CardPage } from "../parts/MessageCards";
+import type { CardPage } from "../parts/liveList";
+import { MessageCards } from "../parts/MessageCards";
 import { SidePanel } from "../parts/SidePanel";
 
 export function SavedPanel(): JSX.Element {
@@ -41,8 +42,8 @@ export function SavedPanel(): JSX.Element {
     >
       <MessageCards
         load={load}
-        version={`${state.sessionCount} ${state.attention.savedChanges} ${state.offline.isShown}`}
-        losses={state.lossCount}
+        messagesOf={(entry) => [entry.message]}
+        membership={() => [state.attention.savedChanges]}
         problem={state.offline.isShown ? null : problem()}
         empty="Choose “Save for later” or “Remind me…” in the menu of a message. Only you see this list."
       >

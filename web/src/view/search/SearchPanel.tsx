@@ -1,7 +1,7 @@
 /** The search panel, beside the room or, on narrow screens, over it. */
 import { createEffect, createSignal, For, on, onCleanup, onMount, Show, type JSX } from "solid-js";
 import { jumpToMessage } from "../../machine/rooms/jump";
-import { loadMoreResults, startSearch } from "../../machine/panels/search";
+import { loadMoreResults, refreshResults, startSearch } from "../../machine/panels/search";
 import { placeName } from "../../machine/model/state";
 import { setOverlay } from "../../machine/panels/ui";
 import type { WireMessage } from "../../protocol/frames";
@@ -13,6 +13,7 @@ import { Avatar } from "../parts/Avatar";
 import { formatMoment } from "../parts/displayTime";
 import { useChat } from "../context";
 import { Close, Magnifier } from "../parts/icons";
+import { useListChanges } from "../parts/useListChanges";
 import { toOneLine } from "../../text/oneLine";
 import { PersonName } from "../people/PersonName";
 
@@ -24,11 +25,8 @@ export function SearchPanel(): JSX.Element {
   let input!: HTMLInputElement;
   const before = document.activeElement;
   const close = () => run(setOverlay, { kind: "none" });
-  const submit = () => {
-    const serverQuery = resolveSearchDates(query(), Date.now());
-    const room = onlyCurrentRoom() ? state.current : null;
-    run(startSearch, query(), serverQuery, room);
-  };
+  const scope = () => (onlyCurrentRoom() && state.current !== "" ? state.current : null);
+  const submit = () => run(startSearch, query(), resolveSearchDates(query(), Date.now()), scope());
   onMount(() => {
     // A phone's keyboard would cover the results to which the user returns.
     if (search.results.length > 0 && !matchMedia("(hover: hover)").matches) return;
@@ -48,12 +46,16 @@ export function SearchPanel(): JSX.Element {
       (overlay) => {
         if (overlay.kind !== "search" || !overlay.query) return;
         setQuery(overlay.query);
-        if (onlyCurrentRoom()) setOnlyCurrentRoom(false);
-        else submit();
+        setOnlyCurrentRoom(false);
+        submit();
       },
     ),
   );
-  createEffect(on(onlyCurrentRoom, () => query().trim() !== "" && submit(), { defer: true }));
+  // The results follow the checkbox's label, also when the user goes to another room.
+  createEffect(on(scope, (room) => room !== search.room && submit()));
+  const refresh = () => run(refreshResults);
+  useListChanges(state, { messages: () => search.results, reload: refresh });
+  onMount(refresh);
   return (
     <aside
       aria-label="Search"

@@ -1,5 +1,5 @@
 /** The pinned messages of the current room. */
-import { createEffect, createSignal, For, on, type JSX } from "solid-js";
+import { For, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
 import { isIgnored } from "../../machine/attention/ignoring";
 import { hasNode, placeName, type Room } from "../../machine/model/state";
@@ -13,7 +13,8 @@ import { useChat } from "../context";
 import { CopiedFile } from "../files/CopiedFile";
 import { useRequests } from "../parts/accountParts";
 import { MessageCard } from "../parts/MessageCard";
-import { MessageCards, type CardPage } from "../parts/MessageCards";
+import type { CardPage } from "../parts/liveList";
+import { MessageCards } from "../parts/MessageCards";
 import { joinNames } from "../parts/noticeText";
 import { SidePanel } from "../parts/SidePanel";
 import { repliesText } from "./ThreadSummaryLine";
@@ -21,15 +22,6 @@ import { repliesText } from "./ThreadSummaryLine";
 export function PinsPanel(props: { room: Room }): JSX.Element {
   const { state, run } = useChat();
   const { request, problem } = useRequests();
-  // The list is loaded again when its oldest message expires.
-  let oldestTs = Infinity;
-  const [expiries, setExpiries] = createSignal(0);
-  createEffect(
-    on(
-      () => props.room.expiredBefore,
-      (before) => oldestTs < before && setExpiries((count) => count + 1),
-    ),
-  );
   const load = async (before: number | undefined): Promise<CardPage | null> => {
     const copied = () => {
       const messages = before === undefined ? state.offline.copy.pins(props.room.name) : undefined;
@@ -42,7 +34,6 @@ export function PinsPanel(props: { room: Room }): JSX.Element {
     } as const;
     const page = (!hasNode(state) && copied()) || (await request("pins", frame)) || copied();
     if (!page) return null;
-    oldestTs = page.messages.at(-1)?.ts ?? before ?? Infinity;
     const messages = page.messages.filter(({ from, uid }) => !isIgnored(state, from, uid));
     return { messages, next: page.more ? page.messages.at(-1)?.ts : undefined };
   };
@@ -50,7 +41,8 @@ export function PinsPanel(props: { room: Room }): JSX.Element {
     <SidePanel title="Pinned messages" detail={sanitizeLine(placeName(state, props.room.name))}>
       <MessageCards
         load={load}
-        version={`${state.sessionCount} ${props.room.pinChanges} ${expiries()} ${state.offline.isShown}`}
+        messagesOf={(message) => [message]}
+        membership={() => [props.room.pinChanges]}
         problem={state.offline.isShown && state.offline.copy.rooms.has(props.room.name) ? null : problem()}
         empty="Nothing is pinned here. Choose “Pin” in the menu of a message to keep it at hand for everybody."
       >

@@ -1,37 +1,47 @@
 /** The threads that the user follows, in all rooms, the last active first. */
-import { createMemo, type JSX } from "solid-js";
+import { type JSX } from "solid-js";
 import { placeName } from "../../machine/model/state";
 import { openThreadIn } from "../../machine/threads/following";
-import type { ThreadState } from "../../protocol/generated";
+import type { ReplyExcerpt, ThreadState } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { useRequests } from "../parts/accountParts";
 import { formatMoment } from "../parts/displayTime";
-import { MessageCards, type CardPage } from "../parts/MessageCards";
+import type { CardPage } from "../parts/liveList";
+import { MessageCards } from "../parts/MessageCards";
 import { SidePanel } from "../parts/SidePanel";
 import { countText } from "../rooms/UnreadBadge";
 import { repliesText } from "./ThreadSummaryLine";
 
+/** A thread whose newest reply has its room and time, as every listed message does. */
+type ListedThread = Omit<ThreadState, "newest_reply"> & {
+  newest_reply: (ReplyExcerpt & { room: string; ts: number }) | undefined;
+};
+
+function toListed(thread: ThreadState): ListedThread {
+  const { newest_reply: reply, room, last } = thread;
+  return { ...thread, newest_reply: reply && { ...reply, room, ts: last } };
+}
+
 export function ThreadsPanel(): JSX.Element {
   const { state, run } = useChat();
   const { request, problem } = useRequests();
-  const load = async (before: number | undefined): Promise<CardPage<ThreadState> | null> => {
+  const load = async (before: number | undefined): Promise<CardPage<ListedThread> | null> => {
     const page = await request("followed_threads", {
       type: "followed_threads",
       ...(before === undefined ? {} : { before }),
     });
-    return page && { messages: page.threads, next: page.next };
+    return page && { messages: page.threads.map(toListed), next: page.next };
   };
-  const version = createMemo(
-    () =>
-      `${state.sessionCount} ${state.attention.threadChanges} ${state.attention.unreadThreads.all.map(({ unread }) => unread).join()}`,
-  );
   return (
     <SidePanel title="Threads">
       <MessageCards
         load={load}
-        version={version()}
-        losses={state.lossCount}
+        messagesOf={(thread) => (thread.newest_reply ? [thread, thread.newest_reply] : [thread])}
+        membership={() => [
+          state.attention.threadChanges,
+          state.attention.unreadThreads.all.map(({ unread }) => unread),
+        ]}
         problem={problem()}
         empty="You follow the threads that you start, write in or are mentioned in. They appear here."
       >
