@@ -42,7 +42,8 @@ export function PinsPanel(props: { room: Room }): JSX.Element {
       <MessageCards
         load={load}
         messagesOf={(message) => [message]}
-        membership={() => [props.room.pinChanges]}
+        // Without a node, the offline copy lets messages expire by itself.
+        membership={() => [props.room.pinChanges, hasNode(state) ? 0 : props.room.expiredBefore]}
         problem={state.offline.isShown && state.offline.copy.rooms.has(props.room.name) ? null : problem()}
         empty="Nothing is pinned here. Choose “Pin” in the menu of a message to keep it at hand for everybody."
       >
