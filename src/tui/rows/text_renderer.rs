@@ -151,7 +151,12 @@ impl TextRenderer<'_> {
         } else {
             self.base
         };
-        for StyledText { text, style: look } in pieces {
+        for StyledText {
+            text,
+            style: look,
+            leads_to,
+        } in pieces
+        {
             let style = self.style(text, *look, base);
             match look.kind {
                 // Without colours, inline code needs backticks to differ from normal text.
@@ -179,18 +184,10 @@ impl TextRenderer<'_> {
                     self.push_mentions(&text[name.len()..], rest, &mut styled);
                 }
                 TextKind::Link => styled.push((text.into(), self.links.mark(text, style))),
-                TextKind::Address => {
-                    let address = text
-                        .strip_prefix(" (")
-                        .and_then(|rest| rest.strip_suffix(')'));
-                    let address = address.unwrap_or(text);
-                    styled.extend([
-                        (" (".into(), style),
-                        (address.into(), self.links.mark(address, style)),
-                        (")".into(), style),
-                    ]);
+                TextKind::Address if let Some(address) = leads_to => {
+                    styled.push((text.into(), self.links.mark_address(address, style)));
                 }
-                TextKind::Code | TextKind::Warning | TextKind::Room => {
+                TextKind::Address | TextKind::Code | TextKind::Warning | TextKind::Room => {
                     styled.push((text.into(), style));
                 }
             }

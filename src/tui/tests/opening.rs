@@ -2,7 +2,7 @@
 
 use crossterm::event::KeyCode;
 
-use crate::model::event::TuiEvent;
+use crate::model::event::{Effect, TuiEvent};
 use crate::model::files::{FileEvent, FileJob, Launch};
 use crate::test_support::{TestClient, message};
 
@@ -44,7 +44,7 @@ fn hyperlinks(alice: &TestClient) -> Vec<(String, String)> {
 fn all_rows_of_a_wrapped_address_lead_to_the_whole_address() {
     for text in [
         format!("look at {LONG}, please"),
-        format!("> - [the graph]({LONG})"),
+        format!("> - {LONG}"),
         format!("a | b\n-|-\n1 | {LONG}"),
     ] {
         assert_eq!(
@@ -52,6 +52,32 @@ fn all_rows_of_a_wrapped_address_lead_to_the_whole_address() {
             [(LONG.to_owned(), LONG.to_owned())]
         );
     }
+}
+
+#[test]
+fn the_host_after_a_label_leads_to_the_whole_address() {
+    for text in [
+        format!("> - [the **graph**]({LONG})"),
+        format!("a | b\n-|-\n1 | [the graph]({LONG})"),
+    ] {
+        let alice = seeing(&text);
+        alice.sees("the graph (graphs.example.org)");
+        assert_eq!(
+            hyperlinks(&alice),
+            [("graphs.example.org".to_owned(), LONG.to_owned())]
+        );
+    }
+}
+
+#[test]
+fn the_whole_address_of_a_labelled_link_can_be_copied() {
+    let mut alice = seeing(&format!("[the graph]({LONG})"));
+    press_on_message(&mut alice, "l");
+    assert!(
+        alice
+            .take_effects()
+            .contains(&Effect::Copy(LONG.to_owned()))
+    );
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Finds out which cells of the screen are hyperlinks. Only a text that is an address becomes one, and it leads to that
+//! Finds out which cells of the screen are hyperlinks. Only an address or its host becomes one, and it leads to that
 //! address: a label cannot lead elsewhere.
 //!
 //! ratatui knows no hyperlinks. So while the screen is drawn, the unused bits of a style's `Modifier` have the number of
@@ -37,12 +37,19 @@ impl Hyperlinks {
 
     /// Returns the style that makes a hyperlink of `text`, if that is an address.
     pub(crate) fn mark(&self, text: &str, style: Style) -> Style {
+        match WebAddress::parse_if_host_is_shown(text) {
+            Some(address) => self.mark_address(&address, style),
+            None => style,
+        }
+    }
+
+    /// Returns the style that makes a hyperlink to `address`. The text with that style must show the address's host.
+    pub(crate) fn mark_address(&self, address: &WebAddress, style: Style) -> Style {
         let mut numbered = self.numbered.borrow_mut();
         let number = numbered.as_mut().and_then(|numbered| {
-            let address = WebAddress::parse_if_host_is_shown(text)?;
-            let known = numbered.iter().position(|known| *known == address);
+            let known = numbered.iter().position(|known| known == address);
             if known.is_none() && numbered.len() < LINKS_MAX {
-                numbered.push(address);
+                numbered.push(address.clone());
                 return Some(numbered.len());
             }
             Some(known? + 1)

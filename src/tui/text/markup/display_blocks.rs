@@ -7,6 +7,7 @@ use chat_markup::{
 
 use super::highlight::{TokenKind, Tokens, highlight};
 use crate::text::sanitize::{expand_tabs, sanitize_text};
+use crate::text::web_address::WebAddress;
 
 /// One of a text's outermost blocks, which is folded as a whole. A list or a quote has several parts.
 #[derive(Clone, Debug)]
@@ -76,6 +77,21 @@ pub enum BlockBody {
 pub struct StyledText {
     pub text: String,
     pub style: TextStyle,
+    /// The address that this text spells out, or whose host it is.
+    pub(crate) leads_to: Option<WebAddress>,
+}
+
+impl StyledText {
+    fn new(text: impl Into<String>, kind: TextKind) -> StyledText {
+        StyledText {
+            text: text.into(),
+            style: TextStyle {
+                kind,
+                ..TextStyle::default()
+            },
+            leads_to: None,
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -92,7 +108,7 @@ pub enum TextKind {
     Text,
     Code,
     Link,
-    /// The URL of a link.
+    /// The host or the URL that follows the label of a link.
     Address,
     /// The real host of a link whose label suggests a different destination.
     Warning,
@@ -204,10 +220,7 @@ impl Prefix {
             cells.collect()
         });
         let rows: Vec<Vec<Vec<StyledText>>> = rows.collect();
-        let between = |text: &str| StyledText {
-            text: text.to_owned(),
-            style: TextStyle::default(),
-        };
+        let between = |text: &str| StyledText::new(text, TextKind::Text);
         let lines: Vec<_> = rows.iter().map(|row| row.join(&between(" | "))).collect();
         let body = BlockBody::Text(lines.join(&between("; ")));
         self.part(PartKind::Table { alignments, rows }, body)
@@ -265,7 +278,11 @@ fn flatten(inlines: Vec<Inline>, look: TextStyle, pieces: &mut Vec<StyledText>) 
             let look = TextStyle { kind: what, ..look };
             match pieces.last_mut() {
                 Some(last) if last.style == look => last.text.push_str(&text),
-                Some(_) | None => pieces.push(StyledText { text, style: look }),
+                Some(_) | None => pieces.push(StyledText {
+                    text,
+                    style: look,
+                    leads_to: None,
+                }),
             }
         };
         match inline {
@@ -287,8 +304,8 @@ fn flatten(inlines: Vec<Inline>, look: TextStyle, pieces: &mut Vec<StyledText>) 
     }
 }
 
-/// Appends a link's label. If the URL differs from the label, also appends the URL, because a terminal cannot show it
-/// on hover as a browser does.
+/// Appends a link's label. If the URL differs from the label, also appends where the link leads, because not every
+/// terminal shows that on hover as a browser does.
 fn link_pieces(link: Link, look: TextStyle, pieces: &mut Vec<StyledText>) {
     let from = pieces.len();
     let what = TextKind::Link;
@@ -300,20 +317,32 @@ fn link_pieces(link: Link, look: TextStyle, pieces: &mut Vec<StyledText>) {
     let bare = |text: &str| text.trim().trim_end_matches('/').to_lowercase();
     let says_all = bare(&shown) == bare(&link.address)
         || Some(bare(&shown).as_str()) == bare(&link.address).split_once("://").map(|(_, r)| r);
-    let address = |text: String, what: TextKind| StyledText {
-        text,
-        style: TextStyle {
-            kind: what,
-            ..TextStyle::default()
-        },
-    };
     if !says_all {
-        pieces.push(address(format!(" ({})", link.address), TextKind::Address));
+        pieces.extend([
+            StyledText::new(" (", TextKind::Address),
+            destination(&shown, &link.address),
+            StyledText::new(")", TextKind::Address),
+        ]);
     }
     if let Some(host) = link.host
         && !shows_host(&link.address, &host)
     {
-        pieces.push(address(format!(" [{host}]"), TextKind::Warning));
+        pieces.push(StyledText::new(format!(" [{host}]"), TextKind::Warning));
+    }
+}
+
+/// Returns the host of a labelled link. Returns the whole URL where the host alone could mislead: if the URL disguises
+/// its host, if the label poses as another URL, and for a mail address, which can have further recipients.
+fn destination(label: &str, url: &str) -> StyledText {
+    let address = WebAddress::parse_if_host_is_shown(url);
+    let text = match address.as_ref().map(WebAddress::parts) {
+        Some(("http://" | "https://", host, _)) if !label.contains("://") => host,
+        Some(_) | None => url,
+    };
+    let piece = StyledText::new(text, TextKind::Address);
+    StyledText {
+        leads_to: address,
+        ..piece
     }
 }
 

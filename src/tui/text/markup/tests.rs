@@ -42,7 +42,7 @@ fn a_tab_advances_to_the_next_tab_stop() {
 }
 
 #[test]
-fn a_link_shows_its_address_and_a_warning_if_it_is_deceptive() {
+fn a_link_shows_its_host_and_its_whole_address_if_it_is_deceptive() {
     let shown = |text: &str| -> String {
         match &parse_parts(text)[0].body {
             BlockBody::Text(pieces) => pieces.iter().map(|piece| piece.text.as_str()).collect(),
@@ -52,7 +52,17 @@ fn a_link_shows_its_address_and_a_warning_if_it_is_deceptive() {
     for (text, seen) in [
         ("https://x.test/a", "https://x.test/a"),
         ("[x.test](https://x.test/)", "x.test"),
-        ("[docs](https://x.test/d)", "docs (https://x.test/d)"),
+        ("[docs](https://x.test/d)", "docs (x.test)"),
+        ("[docs](http://x.test:81/d?q#f)", "docs (x.test:81)"),
+        ("[bank.test](https://evil.test/d)", "bank.test (evil.test)"),
+        (
+            "[https://x.test/a](https://x.test/b)",
+            "https://x.test/a (https://x.test/b)",
+        ),
+        (
+            "[bank](https://bank.test@evil.test/)",
+            "bank (https://bank.test@evil.test/) [evil.test]",
+        ),
         ("[mail](mailto:a@b.test)", "mail (mailto:a@b.test)"),
         (
             "https://bank.test@evil.test/",
