@@ -31,6 +31,16 @@ const SWITCHER_ROWS_MAX: u16 = 24;
 /// The cells of a row in the room list beside its title: the number, a short count, a space and the border.
 const ROOM_MARGIN_CELLS: u16 = 9;
 
+/// Whether the user wants the lists of rooms and of people beside the messages.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum SideLists {
+    Hidden,
+    /// The lists appear if they fit. The room list grows for titles of `title_cells`.
+    Shown {
+        title_cells: u16,
+    },
+}
+
 /// The parts of the screen. If a part has no space, it is empty.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Regions {
@@ -48,11 +58,10 @@ pub struct Regions {
 
 /// Divides the screen into regions. `size` is (columns, rows), `composer_rows` is the height that the composer's text
 /// needs, and `status_rows` is the height of the status area. If `aside` is true, reserves a line above the composer
-/// for the message being replied to or edited. That region also gets `file_rows` for the composer's files. The room
-/// list grows for titles of `title_cells`.
+/// for the message being replied to or edited. That region also gets `file_rows` for the composer's files.
 pub(crate) fn regions(
     size: (u16, u16),
-    title_cells: u16,
+    lists: SideLists,
     composer_rows: usize,
     aside: bool,
     file_rows: u16,
@@ -72,7 +81,7 @@ pub(crate) fn regions(
     let heights = [1, messages, 1, aside, composer, status_rows];
     let [topic, messages, notice, aside, composer, status] = split_rows(screen, heights);
 
-    let (rooms_width, people_width) = sidebar_widths(screen.width, title_cells);
+    let (rooms_width, people_width) = sidebar_widths(screen.width, lists);
     let beside = |x: u16, width: u16| Rect::new(x, 0, width, status.y);
     let between = |row: Rect| Rect {
         x: rooms_width,
@@ -93,8 +102,8 @@ pub(crate) fn regions(
 
 /// Returns the column at which a thread begins, if the screen has space for it beside its room. It takes the right half,
 /// and the place of the list of people.
-pub(crate) fn thread_column(size: (u16, u16), title_cells: u16) -> Option<u16> {
-    let (rooms, _) = sidebar_widths(size.0, title_cells);
+pub(crate) fn thread_column(size: (u16, u16), lists: SideLists) -> Option<u16> {
+    let (rooms, _) = sidebar_widths(size.0, lists);
     has_thread_column(size).then(|| rooms + (size.0 - rooms) / 2)
 }
 
@@ -209,9 +218,9 @@ fn framed(frame: Rect) -> PickerParts {
     PickerParts { frame, input, list }
 }
 
-/// Returns the width of the composer's text without the prompt, beside a room list with titles of `title_cells`.
-pub(crate) fn composer_width(size: (u16, u16), title_cells: u16) -> usize {
-    let (rooms, people) = sidebar_widths(size.0, title_cells);
+/// Returns the width of the composer's text without the prompt.
+pub(crate) fn composer_width(size: (u16, u16), lists: SideLists) -> usize {
+    let (rooms, people) = sidebar_widths(size.0, lists);
     usize::from((size.0 - rooms - people).saturating_sub(PROMPT_CELLS))
 }
 
@@ -219,12 +228,15 @@ pub(crate) fn composer_width(size: (u16, u16), title_cells: u16) -> usize {
 pub const PROMPT_CELLS: u16 = 2;
 
 /// Returns whether the screen is wide enough for the list of rooms.
-pub(crate) fn has_room_list(size: (u16, u16)) -> bool {
+pub(crate) fn fits_room_list(size: (u16, u16)) -> bool {
     size.0 >= ROOMS_FROM_COLUMNS
 }
 
 /// Returns the widths of the room list and of the list of people, in columns, borders included.
-fn sidebar_widths(columns: u16, title_cells: u16) -> (u16, u16) {
+fn sidebar_widths(columns: u16, lists: SideLists) -> (u16, u16) {
+    let SideLists::Shown { title_cells } = lists else {
+        return (0, 0);
+    };
     let rooms = match columns {
         ..ROOMS_FROM_COLUMNS => 0,
         ROOMS_FROM_COLUMNS..100 => 15,
@@ -247,12 +259,14 @@ fn sidebar_widths(columns: u16, title_cells: u16) -> (u16, u16) {
 mod tests {
     use super::*;
 
+    const LISTS: SideLists = SideLists::Shown { title_cells: 0 };
+
     #[test]
     fn a_narrow_screen_shows_only_messages_and_a_wide_one_also_side_lists() {
-        let narrow = regions((40, 12), 0, 1, false, 0, 1);
+        let narrow = regions((40, 12), LISTS, 1, false, 0, 1);
         assert_eq!((narrow.rooms.width, narrow.people.width), (0, 0));
         assert_eq!(narrow.messages, Rect::new(0, 1, 40, 8));
-        let wide = regions((120, 40), 0, 1, false, 0, 1);
+        let wide = regions((120, 40), LISTS, 1, false, 0, 1);
         assert_eq!((wide.rooms.width, wide.people.width), (20, 20));
         assert_eq!(wide.messages, Rect::new(20, 1, 80, 36));
     }
@@ -261,7 +275,7 @@ mod tests {
     fn all_parts_of_the_layout_fit_the_screen_at_any_size() {
         for columns in 0..130 {
             for rows in 0..50 {
-                let all = regions((columns, rows), 0, 100, rows % 2 == 0, 0, 1 + rows % 3);
+                let all = regions((columns, rows), LISTS, 100, rows % 2 == 0, 0, 1 + rows % 3);
                 let screen = Rect::new(0, 0, columns, rows);
                 for part in [
                     all.rooms,

@@ -101,6 +101,7 @@ fn try_to_perform(state: &mut State, action: Action) -> Outcome {
         Action::Back => return back::go(state),
         Action::FoldRooms => return list::toggle_shown_section(state),
         Action::OnlyUnread => return list::toggle_only_unread(state),
+        Action::SideLists => return list::toggle_side_lists(state),
 
         Action::Switcher => switcher_list::open(state),
         Action::Help | Action::PaneHelp => state.open_help(""),

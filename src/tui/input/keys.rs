@@ -47,6 +47,8 @@ pub enum Action {
     Back,
     FoldRooms,
     OnlyUnread,
+    /// Hides the lists of rooms and of people, or shows them.
+    SideLists,
     PreviousRoom,
     NextRoom,
     ActiveRoom,
@@ -299,6 +301,7 @@ pub const BINDINGS: &[Binding] = {
         bind(Rooms, "previous-place", &[alt(K::Left)], Back, "return to where you were reading"),
         bind(Rooms, "fold-rooms", &[alt(K::Char('o'))], FoldRooms, "fold this room's section of the list, or unfold it"),
         bind(Rooms, "only-unread", &[alt(K::Char('n'))], OnlyUnread, "list only favourites and unread rooms; again: all"),
+        bind(Rooms, "side-lists", &[alt(K::Char('h'))], SideLists, "hide the lists of rooms and people, or show them"),
         bind(Program, "switcher", &[ctrl('k'), ctrl('g')], Switcher, "go to a room or person, or run a command"),
         bind(Program, "help", &[plain(K::F(1))], Help, "this help"),
         bind(Program, "monitor", &[plain(K::F(2))], Monitor, "open or close the monitor, on a node's machine"),

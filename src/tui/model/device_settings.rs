@@ -38,6 +38,8 @@ pub(crate) struct DeviceSettings {
     pub folded_sections: BTreeSet<RoomSection>,
     /// Whether the list leaves out the rooms in which nothing is unread.
     pub lists_only_unread: bool,
+    /// Whether the messages also take the space of the lists of rooms and of people.
+    pub hides_side_lists: bool,
     /// The shown room, while the user has marked it as unread.
     pub marked_unread: Option<String>,
     /// The wishes that wait for their messages to be stored. Files of version 0.5.0 have them under the alias.

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use super::membership;
+use crate::input::keys::Action;
 use crate::layout;
 use crate::model::device_settings::RoomSection;
 use crate::model::outcome::Outcome;
@@ -67,11 +68,38 @@ pub(crate) fn toggle_shown_section(state: &mut State) -> Outcome {
         .rooms
         .get(state.active)
         .ok_or("no room is open: /join ROOM opens one")?;
-    if !layout::has_room_list(state.window.size) {
-        return Err("this window is too narrow for the list of rooms".to_owned());
+    require_space_for_list(state)?;
+    if state.device.hides_side_lists {
+        return Err(hidden_lists_note(state));
     }
     toggle_section(state, state.section_of(room));
     Ok(())
+}
+
+/// Hides the lists of rooms and of people, or shows them again.
+pub(crate) fn toggle_side_lists(state: &mut State) -> Outcome {
+    require_space_for_list(state)?;
+    state.device.hides_side_lists ^= true;
+    state.show_flash(if state.device.hides_side_lists {
+        hidden_lists_note(state)
+    } else {
+        "the side lists are shown".to_owned()
+    });
+    Ok(())
+}
+
+fn require_space_for_list(state: &State) -> Outcome {
+    if !layout::fits_room_list(state.window.size) {
+        return Err("this window is too narrow for the list of rooms".to_owned());
+    }
+    Ok(())
+}
+
+fn hidden_lists_note(state: &State) -> String {
+    match state.keys.first(Action::SideLists) {
+        Some(key) => format!("the side lists are hidden: {key} shows them"),
+        None => "the side lists are hidden".to_owned(),
+    }
 }
 
 pub(crate) fn toggle_section(state: &mut State, section: RoomSection) {

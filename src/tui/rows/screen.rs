@@ -4,7 +4,7 @@ use ratatui::layout::Rect;
 
 use super::timeline_view::TimelineView;
 use crate::input::composer::Purpose;
-use crate::layout::{self, PROMPT_CELLS, Regions, thread_column};
+use crate::layout::{self, PROMPT_CELLS, Regions, SideLists, thread_column};
 use crate::model::state::{State, flash};
 use crate::text::sanitize::width;
 
@@ -21,16 +21,16 @@ pub fn message_rows(state: &State) -> usize {
 
 pub fn screen_regions(state: &State) -> Regions {
     let composer = state.composer();
-    let titles = title_cells(state);
-    let thread = thread_column(state.window.size, titles).filter(|_| state.thread.is_some());
+    let lists = side_lists(state);
+    let thread = thread_column(state.window.size, lists).filter(|_| state.thread.is_some());
     let rows = composer.row_count(match thread {
         Some(x) => usize::from(state.window.size.0 - x - PROMPT_CELLS),
-        None => layout::composer_width(state.window.size, titles),
+        None => layout::composer_width(state.window.size, lists),
     });
     let aside = composer.purpose != Purpose::New || state.command_target().is_some();
     let mut regions = layout::regions(
         state.window.size,
-        titles,
+        lists,
         rows,
         aside,
         state.file_rows(),
@@ -56,6 +56,15 @@ pub fn screen_regions(state: &State) -> Regions {
     regions
 }
 
+fn side_lists(state: &State) -> SideLists {
+    if state.device.hides_side_lists {
+        return SideLists::Hidden;
+    }
+    SideLists::Shown {
+        title_cells: title_cells(state),
+    }
+}
+
 /// Returns the width of the longest title. Folded rooms count too, so that the list keeps its width. A group's title
 /// lists its people, and may be cut.
 fn title_cells(state: &State) -> u16 {
@@ -75,7 +84,7 @@ fn title_cells(state: &State) -> u16 {
 /// Returns the area of the room whose thread stands beside it: a heading, the messages, and a border on the right.
 pub(crate) fn room_beside_thread(state: &State) -> Option<Rect> {
     let end =
-        thread_column(state.window.size, title_cells(state)).filter(|_| state.thread.is_some())?;
+        thread_column(state.window.size, side_lists(state)).filter(|_| state.thread.is_some())?;
     let rooms = screen_regions(state).rooms;
     Some(Rect::new(
         rooms.right(),

@@ -132,9 +132,13 @@ impl State {
         at == self.active || room.personal_unread() > 0 || (is_wanted && !self.is_folded(section))
     }
 
-    /// Tabs have no headings, so a narrow screen folds nothing.
+    /// Tabs have no headings, so a screen without the list folds nothing.
     pub(crate) fn is_folded(&self, section: RoomSection) -> bool {
-        layout::has_room_list(self.window.size) && self.device.folded_sections.contains(&section)
+        self.has_room_list() && self.device.folded_sections.contains(&section)
+    }
+
+    pub(crate) fn has_room_list(&self) -> bool {
+        layout::fits_room_list(self.window.size) && !self.device.hides_side_lists
     }
 
     pub(crate) fn section_of(&self, room: &TuiRoom) -> RoomSection {

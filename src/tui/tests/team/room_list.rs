@@ -1,6 +1,7 @@
 //! Tests the list of 60 rooms: favourites, folding, only unread rooms, and muting on all devices.
 
 use super::*;
+use crate::rows::screen::screen_regions;
 
 /// Returns a client in the lobby with 60 more rooms. Something is unread in two, and the last one mentions alice.
 fn with_60_rooms() -> TestClient {
@@ -104,4 +105,32 @@ fn a_favourite_does_not_take_a_chosen_number() {
     alice.wait(1);
     let numbers = &alice.state.device.room_numbers;
     assert_eq!([&numbers[&8], &numbers[&9]], ["team-42", "lobby"]);
+}
+
+#[test]
+fn one_key_gives_the_space_of_the_side_lists_to_the_messages_and_back() {
+    let mut alice = TestClient::in_lobby(120, 35, Vec::new());
+    let before = screen_regions(&alice.state);
+    alice.alt(KeyCode::Char('h'));
+    assert_eq!(screen_regions(&alice.state).messages.width, 120);
+    assert_eq!(alice.flash(), "the side lists are hidden: Alt+H shows them");
+    assert!(alice.state.device.hides_side_lists);
+    alice.alt(KeyCode::Char('h'));
+    assert_eq!(screen_regions(&alice.state), before);
+}
+
+#[test]
+fn the_tabs_that_replace_a_hidden_list_fold_nothing() {
+    let mut alice = with_60_rooms();
+    alice.alt(KeyCode::Char('o'));
+    alice.alt(KeyCode::Char('h'));
+    assert_eq!(alice.listed().len(), 61);
+}
+
+#[test]
+fn a_window_without_space_for_the_side_lists_does_not_hide_them() {
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    alice.alt(KeyCode::Char('h'));
+    alice.sees("too narrow");
+    assert!(!alice.state.device.hides_side_lists);
 }
