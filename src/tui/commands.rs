@@ -1,7 +1,7 @@
 //! Runs slash commands. Their names, arguments and help are in `src/protocol/slash_commands/table.rs`.
 
 use chat_common::nearest_word::nearest;
-use chat_protocol::slash_commands::TerminalCommand;
+use chat_protocol::slash_commands::{SlashCommand, TerminalCommand};
 use chat_protocol::typed_line::TypedLine;
 
 use self::support::{reject, split_word};
@@ -189,6 +189,21 @@ pub(crate) fn named_in(line: &str) -> Option<TerminalCommand> {
         TypedLine::Command(line) => TerminalCommand::find(split_word(line).0),
         TypedLine::Message(_) => None,
     }
+}
+
+/// Returns the commands with a name that begins with `typed`, the likeliest first: the one that Enter would run, and
+/// then those whose main name fits. Among these, a command leads if `typed` continues its short name, as `he` does `h`.
+pub(crate) fn beginning_with(typed: &str) -> Vec<&'static SlashCommand> {
+    let typed = typed.to_lowercase();
+    let fits = |command: &&SlashCommand| command.names.iter().any(|name| name.starts_with(&typed));
+    let mut found = Vec::from_iter(TerminalCommand::ROWS.iter().filter(fits));
+    found.sort_by_key(|command| {
+        let is_named = command.names.contains(&typed.as_str());
+        let main_name_fits = command.name().starts_with(&typed);
+        let is_continued = command.names.iter().any(|name| typed.starts_with(name));
+        (!is_named, !main_name_fits, !is_continued)
+    });
+    found
 }
 
 fn help(state: &mut State, words: &str) -> Outcome {

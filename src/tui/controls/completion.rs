@@ -6,6 +6,7 @@ use chat_protocol::slash_commands::TerminalCommand;
 use chat_protocol::text::clean;
 use unicode_segmentation::UnicodeSegmentation;
 
+use crate::commands;
 use crate::files::attaching;
 use crate::model::state::{Candidate, Completion, State};
 use crate::people::{full_names, members};
@@ -240,10 +241,9 @@ fn strip_sign(word: &str, sign: char) -> Option<&str> {
 }
 
 fn command_candidates(begun: &str) -> Vec<Candidate> {
-    let names = TerminalCommand::ROWS.iter().map(|row| row.name());
-    let fitting = names.filter(|name| starts_with(name, begun));
-    fitting
-        .map(|name| candidate(&format!("/{name}"), " "))
+    commands::beginning_with(begun)
+        .into_iter()
+        .map(|command| candidate(&format!("/{}", command.name()), " "))
         .collect()
 }
 

@@ -64,6 +64,26 @@ fn tab_completes_emoji_by_their_names_and_shows_what_comes_next() {
 }
 
 #[test]
+fn tab_completes_the_command_that_heads_the_list() {
+    for (typed, command) in [
+        ("/he", "/help "),
+        ("/HEA", "/health "),
+        ("/q", "/msg "),
+        ("/qui", "/quiet "),
+        ("/clo", "/leave "),
+        ("/me", "/me "),
+    ] {
+        let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+        alice.type_text(typed);
+        let rows = alice.message_rows();
+        let first = rows.iter().find(|row| row.starts_with("│/")).unwrap();
+        assert!(first.contains(command), "{typed}: {first}");
+        press_tab(&mut alice);
+        assert_eq!(line(&alice), command);
+    }
+}
+
+#[test]
 fn typed_and_pasted_names_of_emoji_are_converted_outside_code() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     alice.type_text(":thinking_face: `:tada:` ");

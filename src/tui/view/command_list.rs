@@ -1,11 +1,11 @@
 //! The list of commands that appears while the user types the name of one.
 
-use chat_protocol::slash_commands::{SlashCommand, TerminalCommand};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::drawing::{BORDER, draw_lines, draw_panel, key_hint};
+use crate::commands;
 use crate::input::composer::Purpose;
 use crate::input::keys::Action;
 use crate::model::state::State;
@@ -20,7 +20,7 @@ const LABEL_CELLS: usize = 25;
 /// Draws the list over the lowest rows of the messages.
 pub fn draw(state: &State, messages: Rect, buffer: &mut Buffer) {
     let composer = state.composer();
-    let text = composer.text().to_lowercase();
+    let text = composer.text();
     let is_typing = state.selection.is_none()
         && state.input.refused_line.is_none()
         && !composer.is_recalled()
@@ -28,14 +28,7 @@ pub fn draw(state: &State, messages: Rect, buffer: &mut Buffer) {
     let Some(typed) = text.strip_prefix('/').filter(|_| is_typing) else {
         return;
     };
-    let fits = |command: &&SlashCommand| command.names.iter().any(|name| name.starts_with(typed));
-    let mut found: Vec<&SlashCommand> = TerminalCommand::ROWS.iter().filter(fits).collect();
-    found.sort_by_key(|command| {
-        (
-            !command.names.contains(&typed),
-            !command.name().starts_with(typed),
-        )
-    });
+    let found = commands::beginning_with(typed);
     let rows = found
         .len()
         .min(ROWS_MAX)
