@@ -10,10 +10,12 @@ use crate::model::outcome::Outcome;
 use crate::model::state::State;
 use crate::text::sanitize::sanitize_text;
 
-const FIRST_STEPS: &str = "/team rooms general ops   the rooms in which new members land
-/team invite              one invitation link for everybody
-/notify                   notifications, also on your phone
-/team done                stop showing this";
+/// Each line fits the 47 cells that texts have between both side lists, because a wrapped line would break the columns.
+const FIRST_STEPS: &str = "\
+/team rooms ROOM…  where new members land
+/team invite       one link for everybody
+/notify            notifications on your phone
+/team done         stop showing this";
 
 pub fn request(state: &mut State) {
     let _ = state

@@ -43,6 +43,19 @@ fn the_owners_first_screen_leads_to_rooms_the_invitation_and_notifications() {
 }
 
 #[test]
+fn the_owners_first_steps_take_one_row_each() {
+    for columns in 80..=140 {
+        let mut alice = TestClient::in_lobby(columns, 24, Vec::new());
+        alice.hear(with(acme(), "welcome", json!(true)));
+        let steps = alice.last_rows(4);
+        assert!(
+            steps.lines().all(|row| row.starts_with("│ /")),
+            "{columns}:\n{steps}"
+        );
+    }
+}
+
+#[test]
 fn an_administrator_is_warned_of_an_open_chat_once() {
     let mut alice = in_team(&["lobby"]).holding(&["team"]).started(Vec::new());
     alice.answer("team", with(acme(), "exposed", json!(true)));
