@@ -38,7 +38,8 @@ pub(crate) async fn set_rooms(attempt: &Attempt<'_>, rooms: &[String]) -> Outcom
             missing.push(room.to_string());
         }
     }
-    if !missing.is_empty() {
+    // A script cannot answer a question, so a command learns of new rooms from its report.
+    if !missing.is_empty() && attempt.form.is_some() {
         let effects = line_with("These rooms do not exist, and will be created", &missing);
         attempt.confirm("Create rooms", effects.trim_start())?;
     }
@@ -51,7 +52,11 @@ pub(crate) async fn set_rooms(attempt: &Attempt<'_>, rooms: &[String]) -> Outcom
         .await?
         .rooms;
     rooms.push(FIRST_ROOM.to_owned());
-    Ok(report(format!("New members join {}.", rooms.join(", "))))
+    Ok(report(format!(
+        "New members join {}.{}",
+        rooms.join(", "),
+        line_with("These rooms are new", &missing)
+    )))
 }
 
 pub(crate) async fn open(attempt: &Attempt<'_>) -> Outcome {
