@@ -28,11 +28,15 @@ impl Admin<'_> {
                     .collect();
             }
         }
+        let mut is_confirmed = asked.confirm == Some(true);
         if let Some(shown) = &mut form
             && let Some((list, id)) = &shown.row
         {
             let row = Box::pin(self.details(*list, id)).await?;
+            let sent = values.clone();
             shown.merge(&mut values, &row.actions)?;
+            // The user has agreed to the values in the question. If somebody has changed one since, the node asks again.
+            is_confirmed &= values == sent;
         }
         let action = values.parse()?;
         if !matches!(action, Action::Cover { .. } | Action::Uncover { .. }) {
@@ -66,7 +70,7 @@ impl Admin<'_> {
             admin: self,
             values,
             form,
-            is_confirmed: asked.confirm == Some(true),
+            is_confirmed,
         };
         attempt.values = self.name_people_by_id(&action, &attempt)?;
         match Box::pin(run(&attempt, attempt.values.parse()?)).await {

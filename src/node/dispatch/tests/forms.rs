@@ -148,7 +148,7 @@ async fn a_button_that_is_rejected_names_no_command() {
 }
 
 #[tokio::test]
-async fn a_change_between_the_question_and_its_confirmation_stays() {
+async fn a_change_between_the_question_and_its_confirmation_stays_and_is_asked_about() {
     let mut team = start().await;
     let opened = team.open("groups", "days", "Rotate").await;
     let mut asked = team
@@ -156,11 +156,24 @@ async fn a_change_between_the_question_and_its_confirmation_stays() {
         .await;
     team.save(&opened.with_text("people", "bob adam cleo"))
         .await;
-    team.send(&asked["question"]["change"].take(), true).await;
+    let again = team.send(&asked["question"]["change"].take(), true).await;
+    assert!(again["lines"].to_string().contains("cleo"), "{again}");
+    team.send(&again["question"]["change"], true).await;
 
     let values = json!(team.reopen(&opened).await.form.change);
     assert_eq!(values["people"], json!(["bob", "adam", "cleo"]));
     assert_eq!(values["escalate"], "30 min");
+    team.stop().await;
+}
+
+#[tokio::test]
+async fn a_mistyped_room_for_new_members_is_not_created_without_a_question() {
+    let mut team = start().await;
+    let opened = team.open("settings", "rooms", "Change rooms").await;
+    let typed = json!(opened.with_text("rooms", "news genral"));
+    let asked = team.send(&typed, false).await;
+    assert_eq!(asked["question"]["button"], "Create rooms", "{asked}");
+    assert_eq!(team.reopen(&opened).await.form, opened.form);
     team.stop().await;
 }
 
