@@ -18,6 +18,7 @@ pub fn close_fences(text: &str) -> String {
     let lines = Vec::from_iter(text.trim_end().split('\n'));
     let mut closed = Vec::new();
     let mut rest = &lines[..];
+    let mut after_last_block = 0;
     while let [line, following @ ..] = rest {
         closed.push((*line).to_owned());
         rest = following;
@@ -28,9 +29,10 @@ pub fn close_fences(text: &str) -> String {
         let (block, behind) = following.split_at(length);
         closed.extend(block.iter().map(|line| (*line).to_owned()));
         let has_code = length > 0 || fence.language().is_none();
-        if has_code && !is_closed {
+        if has_code && !is_closed && !fence.is_paired_in(&closed[after_last_block..]) {
             closed.push(fence.closing());
         }
+        after_last_block = closed.len();
         rest = behind;
     }
     closed.join("\n")
@@ -82,6 +84,14 @@ impl<'a> OpeningFence<'a> {
             }
         }
         (following.len(), false)
+    }
+
+    /// Returns whether these lines have an even number of such fences. As in Slack, the writer has then put the other one
+    /// within a line, and the text after them is no code.
+    fn is_paired_in(&self, lines: &[String]) -> bool {
+        let ticks = "`".repeat(self.ticks);
+        let count: usize = lines.iter().map(|line| line.matches(&ticks).count()).sum();
+        count.is_multiple_of(2)
     }
 
     pub fn closing(&self) -> String {

@@ -56,12 +56,25 @@ export function closeFences(text: string): string {
 /** Returns the code blocks that lack a closing fence, each with the index of its first line. */
 export function openBlocks(lines: string[]): (CodeBlock & { start: number })[] {
   const open = [];
+  let afterLastBlock = 0;
   for (let start = 0; start < lines.length;) {
     const block = codeBlockAt(lines, start);
-    if (block && !block.isClosed) open.push({ ...block, start });
+    if (block && !block.isClosed && !isPaired(block, lines.slice(afterLastBlock, block.end)))
+      open.push({ ...block, start });
     start = block?.end ?? start + 1;
+    if (block) afterLastBlock = start;
   }
   return open;
+}
+
+/**
+ * Returns whether these lines have an even number of the block's fences. As in Slack, the writer has then put the other
+ * one within a line, and the text after them is no code.
+ */
+function isPaired({ closing }: CodeBlock, lines: string[]): boolean {
+  const ticks = closing.slice(closing.indexOf("`"));
+  const count = lines.join("\n").split(ticks).length - 1;
+  return count % 2 === 0;
 }
 
 function quoteDepth(line: string): number {

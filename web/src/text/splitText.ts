@@ -16,9 +16,10 @@ export function splitText(text: string, charsMax: number): string[] {
   const splitter = new MessageSplitter(charsMax);
   for (let at = 0; at < lines.length;) {
     const block = codeBlockAt(lines, at);
-    if (block?.isClosed) splitter.addCode(block, lines.slice(at, block.end));
-    else splitter.addLine(lines[at] ?? "");
-    at = block?.end ?? at + 1;
+    const end = block?.end ?? at + 1;
+    if (block?.isClosed) splitter.addCode(block, lines.slice(at, end));
+    else for (const line of lines.slice(at, end)) splitter.addLine(line);
+    at = end;
   }
   return splitter.finish();
 }
