@@ -101,7 +101,8 @@ export function onUrgentMessages(context: UpdateContext, { messages }: Frame<"ur
   const isAwaiting = awaitsUser(state);
   let due: UrgentMessage | undefined;
   for (const message of messages) {
-    const known = all.get(message.id);
+    // A page from the offline copy has appeared without a sound.
+    const known = state.attention.urgentFrom === "node" ? all.get(message.id) : undefined;
     // The rounds of the shown page stand for those of all others.
     const isNews =
       known?.state !== "open" || known.alert === "none" || (message.round > known.round && shown === known);

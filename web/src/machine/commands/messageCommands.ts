@@ -2,10 +2,12 @@
 import { countScalars } from "../../text/countScalars";
 import { linkedMessage } from "../../text/messageLink";
 import { momentText } from "../../text/time";
+import { ACKNOWLEDGED } from "../model/reactionSigns";
 import {
   composerRoom,
   findOrAddRoom,
   foldsRepliesIn,
+  hasNode,
   wholeText,
   type ComposerNote,
   type Message,
@@ -24,7 +26,7 @@ import { splitReminder } from "../../text/times";
 import { changeDraft, clearDraft, deleteMessage, toggleReaction } from "../messages/composer";
 import { startEdit } from "../messages/editing";
 import { goToNewest } from "../messages/history";
-import { addToOutbox } from "../messages/outbox";
+import { acknowledgeUrgent, addToOutbox } from "../messages/outbox";
 import { reactionEffect } from "../messages/reactionEffect";
 import { saveMessage, setReminder } from "../messages/saving";
 import { setOverlay } from "../panels/ui";
@@ -87,9 +89,13 @@ export const also: RunCommand = (context, room, text, nonce) => {
 export const react = onMessage((context, message, nonce, emoji) => {
   if (!/^[^\sa-z]+$/i.test(emoji))
     return setOverlay(context, { kind: "emoji", message: message.id, query: emoji.replaceAll(":", "") });
-  const effect = reactionEffect(context.state, message, emoji);
+  const { state } = context;
+  const page = state.attention.urgent.byId(message.id);
+  // Unlike a reaction, an acknowledgement passes the room's other waiting changes, and the node confirms it.
+  if (emoji === ACKNOWLEDGED && page?.may_acknowledge) return acknowledgeUrgent(context, page, nonce);
+  const effect = reactionEffect(state, message, emoji);
   toggleReaction(context, message.id, emoji, nonce);
-  return effect && infoNote(effect.done);
+  return effect && infoNote(hasNode(state) ? effect.done : `Waiting for a connection: ${effect.offer}.`);
 });
 
 export const reply: RunCommand = (context, room, text, nonce) => {

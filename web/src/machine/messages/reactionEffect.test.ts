@@ -39,3 +39,22 @@ test.each([
   expect(client.outbox().map(({ body }) => body)).toMatchObject([{ id: page.id, emoji, on: true }]);
   expect(client.lobby.note?.text).toBe(done);
 });
+
+test("a typed /react ✅ on an open page is an acknowledgement, which only the node confirms", () => {
+  const client = TestClient.member([wireMessage(1)]);
+  const page = { room: "lobby", id: "bob.1", from: "bob", text: "down", people: [], since: 1, round: 0 };
+  client.receive({
+    type: "urgent_messages",
+    messages: [{ ...page, state: "open", alert: "show", may_acknowledge: true }],
+  });
+  client.submitText("/react ✅", "n1");
+  expect(client.outbox().map(({ body }) => body)).toEqual([{ kind: "acknowledge", id: "bob.1" }]);
+  expect(client.lobby.note).toBeNull();
+});
+
+test("without a connection, a typed /react says that its effect waits", () => {
+  const client = TestClient.member([wireMessage(1)]);
+  client.loseConnection();
+  client.submitText("/react 📌", "n1");
+  expect(client.lobby.note?.text).toBe("Waiting for a connection: Pin for everybody.");
+});

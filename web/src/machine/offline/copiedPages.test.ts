@@ -50,6 +50,13 @@ test("a page survives a start without a connection, and its acknowledgement reac
   expect(only("acknowledge", client.connect("acknowledge"))).toMatchObject([{ id: PAGE.id }]);
 });
 
+test("a copied page rings when a node lists it", () => {
+  const client = startedOffline(storedAfter([PAGE]));
+  client.connect("urgent_messages");
+  const effects = client.receive({ type: "urgent_messages", messages: [PAGE] });
+  expect(effects).toContainEqual({ type: "play_sound", isUrgent: true });
+});
+
 test("a page that has ended leaves the copy at once", () => {
   const ended = { ...PAGE, state: "resolved", alert: "none" } as const;
   expect(storedAfter([PAGE], [ended]).pages).toEqual([]);
