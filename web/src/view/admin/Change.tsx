@@ -18,14 +18,10 @@ const BUTTONS = "mt-4 flex flex-wrap gap-2";
 export function Change(props: {
   form: Form;
   isConfirmed?: true | undefined;
-  /** Asks the node for the same form with today's values. */
-  reload?: () => Promise<Form | undefined>;
   close: (hasChanged: boolean) => void;
 }): JSX.Element {
   const { state } = useChat();
-  const { request, problem, forgetRefusal, isBusy: isSending } = useRequests();
-  const [isReloading, setReloading] = createSignal(false);
-  const isBusy = () => isSending() || isReloading();
+  const { request, problem, forgetRefusal, isBusy } = useRequests();
   const model = createForm(
     state,
     untrack(() => formId(props.form)),
@@ -44,15 +40,6 @@ export function Change(props: {
     if (!answer) return;
     setReport(answer);
     if (!answer.question) model.discard();
-  };
-  // An action needs all its fields. Those that the user has left alone get their present values, so that the form does
-  // not undo what a colleague has changed since it was opened.
-  const submit = async () => {
-    if (isBusy()) return;
-    setReloading(true);
-    const present = (await props.reload?.()) ?? props.form;
-    setReloading(false);
-    await send({ ...present.change, ...model.changes() } as FormValues, false);
   };
   onMount(() => hasFields() || void send(props.form.change, props.isConfirmed ?? false));
   // A change that is under way cannot be cancelled, and its answer may have a token.
@@ -80,7 +67,7 @@ export function Change(props: {
             class="max-w-md"
             onSubmit={(event) => {
               event.preventDefault();
-              void submit();
+              void send(model.values(), false);
             }}
           >
             <For each={props.form.fields}>
@@ -131,9 +118,10 @@ export function Change(props: {
   );
 }
 
-/** The values without a field name the action and what it is about. */
+/** The values without a field name the action and what it is about. Only `form` changes with the shown values. */
 function formId({ label, change, fields }: Form): string {
-  const fixed = Object.entries(change).filter(([key]) => !fields.some((field) => field.key === key));
+  const changing = ["form", ...fields.map((field) => field.key)];
+  const fixed = Object.entries(change).filter(([key]) => !changing.includes(key));
   return JSON.stringify([label, fixed]);
 }
 

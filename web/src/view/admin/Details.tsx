@@ -23,19 +23,18 @@ export function Details(props: {
   const item = () => loaded.item;
   const [problem, setProblem] = createSignal<string | null>(null);
   const [form, setForm] = createSignal<Form>();
-  const askDetails = () =>
-    ask(run, "admin_details", { type: "admin_item", list: props.list, id: props.id, zone: clientZone() });
   const load = async () => {
-    const answer = await askDetails();
+    const answer = await ask(run, "admin_details", {
+      type: "admin_item",
+      list: props.list,
+      id: props.id,
+      zone: clientZone(),
+    });
     // The open form shows the item's title, and may have removed the item.
     if (form()) return;
     setProblem(answer.type === "error" ? answer.message : null);
     if (answer.type !== "error") setLoaded("item", reconcile(answer, { key: "label", merge: true }));
     else if (!TRANSIENT_ERRORS.has(answer.code)) setLoaded("item", undefined);
-  };
-  const reload = async ({ label }: Form) => {
-    const answer = await askDetails();
-    return answer.type === "error" ? undefined : answer.actions.find((action) => action.label === label);
   };
   onMount(load);
   useAdminRefresh(state, () => form() === undefined, load);
@@ -78,7 +77,6 @@ export function Details(props: {
       {(chosen) => (
         <Change
           form={{ ...chosen, label: `${item()?.title}: ${chosen.label}` }}
-          reload={() => reload(chosen)}
           close={(hasChanged) => (hasChanged ? props.close(true) : setForm())}
         />
       )}
