@@ -32,7 +32,10 @@ import { PasteBar } from "./formatting/PasteBar";
 import { TypingIndicator } from "./TypingIndicator";
 import { Completion } from "./Completion";
 import { isArchived } from "../../machine/model/roomStates";
-import { ArchivedBar, ExternalReadersBar } from "./roomBars";
+import { lazyView } from "../lazyView";
+import { ExternalReadersBar } from "./ExternalReadersBar";
+
+const ArchivedBar = lazyView(() => import("./ArchivedBar").then((part) => part.ArchivedBar));
 
 /** The length counter shows a warning once the text reaches this fraction of the limit. */
 const WARN_FROM = 0.9;

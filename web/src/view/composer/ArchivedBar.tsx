@@ -1,13 +1,11 @@
-/** Bars that warn a writer that a room is archived, or that external members read it. */
-import { createMemo, Show, type JSX } from "solid-js";
-import { currentRoom, signedName, type Room } from "../../machine/model/state";
-import { decidesAbout } from "../../machine/people/personActions";
+/** Stands in place of the composer in an archived room. */
+import { Show, type JSX } from "solid-js";
 import { beginChange } from "../../machine/commands/administrationCommands";
+import { signedName, type Room } from "../../machine/model/state";
+import { decidesAbout } from "../../machine/people/personActions";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
-import { joinNames } from "../parts/noticeText";
 
-/** Stands in place of the composer. */
 export function ArchivedBar(props: { room: Room }): JSX.Element {
   const { state, run } = useChat();
   return (
@@ -31,24 +29,5 @@ export function ArchivedBar(props: { room: Room }): JSX.Element {
         </label>
       </Show>
     </div>
-  );
-}
-
-export function ExternalReadersBar(): JSX.Element {
-  const { state } = useChat();
-  const names = createMemo(() => {
-    const room = currentRoom(state);
-    const readers = room ? [...room.members, ...room.people, ...(room.openMembers ?? [])] : [];
-    const external = readers.filter(
-      ({ uid }) => uid !== state.me?.uid && state.directory.byUid(uid)?.external,
-    );
-    return [...new Set(external.map(({ name }) => name))];
-  });
-  return (
-    <Show when={names().length > 0}>
-      <p class="remote px-2 py-1 text-xs text-warn">
-        {joinNames(names())} {names().length > 1 ? "are" : "is"} external and can read this.
-      </p>
-    </Show>
   );
 }
