@@ -460,7 +460,7 @@ test("an owner bans and unbans somebody, and appoints an administrator; a banned
   await reason.waitFor();
   await guest.reload();
   await reason.waitFor();
-  await guest.getByText("ask an administrator to let you in again").waitFor();
+  await guest.getByText(/ask an administrator to let you in again.*If your account was erased, ask for a new invitation/).waitFor();
   await expect(guest.getByRole("button", { name: "Try now" })).toHaveCount(0);
   await expect(composer(guest)).not.toBeEditable();
 });

@@ -193,7 +193,7 @@ test("an administrator silences somebody, and makes the room private without the
     await dialog.getByRole("checkbox", { name: "hugo" }).uncheck();
     await dialog.getByRole("button", { name: "Make private" }).click();
 
-    await hugo.getByText("#ops is private now, and you are not in it.").waitFor();
+    await hugo.getByText("You are not in #ops any more.").waitFor();
     await hugo.getByText("No room is open.").waitFor();
     for (const page of [owner, gert]) {
       await heading(page, "&ops");

@@ -73,7 +73,7 @@ test("the printed link makes the owner, whose one link lands people in her rooms
   await laptop.getByLabel("Your name").fill("ivo");
   await laptop.getByLabel("New password").fill("not the one of ivo");
   await button(laptop, "Join").click();
-  await laptop.getByText("ivo has an account with another password. If that is not you, take ivo-2.").waitFor();
+  await laptop.getByText("The name ivo is taken, and this password does not sign in to it. For a new account, take ivo-2.").waitFor();
   await button(laptop, "I have an account").click();
   await button(laptop, "Sign in").waitFor();
   await expect(laptop.getByLabel("Your name")).toHaveValue("ivo");

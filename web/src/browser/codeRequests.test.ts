@@ -36,7 +36,7 @@ test("a member's name with another password gets a proposal", async () => {
       "asked": undefined,
       "code": "name_taken",
       "member": true,
-      "message": "mia has an account with another password. If that is not you, take mia-2.",
+      "message": "The name mia is taken, and this password does not sign in to it. For a new account, take mia-2.",
       "suggestion": "mia-2",
       "type": "error",
     }

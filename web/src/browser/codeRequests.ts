@@ -53,9 +53,10 @@ export async function joinOrSignIn(
   const signedIn = await signIn({ type: "user_join", name, password }, oneTimeCode);
   if (signedIn.type !== "error" || signedIn.code !== "bad_password" || signedIn.asked) return signedIn;
   const other = joined.suggestion ?? "another name";
+  // The password may have been right, because an erased account keeps its name and takes no password.
   return {
     ...joined,
-    message: `${name} has an account with another password. If that is not you, take ${other}.`,
+    message: `The name ${name} is taken, and this password does not sign in to it. For a new account, take ${other}.`,
   };
 }
 

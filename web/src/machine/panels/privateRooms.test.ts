@@ -125,7 +125,7 @@ describe("a private room that the user loses", () => {
     expect([client.roomNames(), client.state.current]).toEqual([[], ""]);
     expect(client.toasts()).toMatchInlineSnapshot(`
       [
-        "#ops is private now, and you are not in it.",
+        "You are not in #ops any more.",
       ]
     `);
   });

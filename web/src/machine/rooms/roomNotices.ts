@@ -63,15 +63,8 @@ export function onExpelled(context: UpdateContext, { room: name, now }: Frame<"e
     // A restored node expels people from the rooms that it lacks before it says why.
     const { copy, lost } = context.state.offline;
     if (copy.syncedIn !== context.state.sessionCount && !lost.isProvisional) copy.setAside(name);
-    // Only an external member can lose the lobby.
-    const isClosed = !isPrivate(name) && name !== DEFAULT_ROOM && !isExternal(context.state);
-    return loseRoom(
-      context,
-      name,
-      isClosed
-        ? `#${name} is private now, and you are not in it.`
-        : `You are not in ${signedName(name)} any more.`,
-    );
+    // The frame does not say why: the room may be private now, or the user may have become an external member.
+    return loseRoom(context, name, `You are not in ${signedName(name)} any more.`);
   }
   // The web app may have moved to the new name already.
   if (findRoom(context.state, name)) followRoom(context, name, now);

@@ -24,10 +24,12 @@ export function OfflineBar(): JSX.Element {
       <div class="banner bg-warn-soft text-warn">
         <Switch>
           <Match when={state.connection.phase === "ended"}>
-            {/* An administrator has removed the user, so a button to try again would not help. */}
+            {/* An administrator has removed the user, so a button to try again would not help. The node tells an
+                erased person the same as a banned one. */}
             <p class="remote">
               {sanitizeLine(state.connection.endReason)}. You can still read and copy what is loaded. To come
-              back, ask an administrator to let you in again, and then reload the web app.
+              back, ask an administrator to let you in again, and then reload the web app. If your account was
+              erased, ask for a new invitation instead.
             </p>
           </Match>
           <Match when={isOtherServer(obstacle())}>
