@@ -49,4 +49,8 @@ test("pages, topics, statuses, quotations and formatted text have their own dire
   await page.getByRole("button", { name: "Pinned messages" }).click();
   await page.getByRole("complementary", { name: "Pinned messages" }).getByText("Unpin").waitFor();
   assert.deepEqual(await page.evaluate(backward_places, SENTENCE), []);
+
+  await page.getByRole("region", { name: "Pages" }).getByRole("button", { name: "Acknowledge" }).click();
+  await page.getByText(`Acknowledged: ${SENTENCE}`).waitFor();
+  assert.deepEqual(await page.evaluate(backward_places, SENTENCE), []);
 });

@@ -14,7 +14,7 @@ export function Toasts(): JSX.Element {
           <div
             class={`mb-2 flex max-w-md items-center gap-2 rounded-xl border border-line bg-raised py-1.5 pr-1.5 pl-4 text-sm shadow-float ${toast.tone === "warn" ? "text-warn" : ""}`}
           >
-            <span class="remote">{sanitizeText(toast.text)}</span>
+            <ToastText text={sanitizeText(toast.text)} />
             {toast.undo && (
               <button class="text-button font-semibold text-accent" onClick={() => run(undoToast, toast.id)}>
                 Undo
@@ -31,5 +31,16 @@ export function Toasts(): JSX.Element {
         )}
       </For>
     </div>
+  );
+}
+
+/** A toast quotes people's text after a colon, as in "Acknowledged: disk full". That text has its own direction. */
+function ToastText(props: { text: string }): JSX.Element {
+  const label = () => /^.*?: /s.exec(props.text)?.[0] ?? "";
+  return (
+    <span class="remote">
+      {label() || props.text}
+      {label() && <bdi>{props.text.slice(label().length)}</bdi>}
+    </span>
   );
 }
