@@ -1,6 +1,6 @@
 /** One field of a form that the node has described. */
 import { createSignal, For, Index, Match, onMount, Switch, untrack, type JSX } from "solid-js";
-import { isConversation, type State } from "../../machine/model/state";
+import { type State } from "../../machine/model/state";
 import { knownPeople } from "../../machine/people/knownPeople";
 import type { FormField, FormValue } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
@@ -9,6 +9,7 @@ import { useChat } from "../context";
 import { useMatches } from "../parts/useOnDemand";
 import { pickerType, selectOptions } from "./pickers";
 import {
+  roomCandidates,
   splitNames,
   suggestChoices,
   suggestNext,
@@ -272,7 +273,7 @@ function NamesField(props: FieldProps): JSX.Element {
       field={props.field}
       text={text()}
       set={(typed) => props.set(splitNames(setText(typed)))}
-      suggestions={suggestNext(isRooms() ? rooms(state) : people(state, props.field), text())}
+      suggestions={suggestNext(isRooms() ? roomCandidates(state) : people(state, props.field), text())}
       sign="+ "
     />
   );
@@ -284,9 +285,4 @@ function people(state: State, { choices }: FormField): Candidate[] {
   const others = knownPeople(state).filter(({ uid }) => uid !== null);
   const known = [...others, ...(state.me ? [state.me] : [])].map(({ name }) => name);
   return [...choices, ...known].map((name) => ({ name, fullName: state.directory.byName(name)?.full_name }));
-}
-
-function rooms(state: State): Candidate[] {
-  const known = [...state.rooms.filter((room) => !isConversation(room)), ...state.otherRooms];
-  return known.map(({ name }) => ({ name }));
 }

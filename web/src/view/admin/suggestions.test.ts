@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
-import { suggestChoices, suggestNext, suggestOne } from "./suggestions";
+import { openRoom } from "../../machine/rooms/rooms";
+import { TestClient } from "../../machine/testClient";
+import { roomCandidates, suggestChoices, suggestNext, suggestOne } from "./suggestions";
 
 const PEOPLE = [
   { name: "ben" },
@@ -38,4 +40,11 @@ test("a text's other choices are always suggested, the matching ones first", () 
 test("at most six names are suggested", () => {
   const many = [..."abcdefg"].map((name) => ({ name }));
   expect([suggestOne(many, "").length, suggestNext(many, "").length]).toEqual([6, 6]);
+});
+
+test("an archived room is not suggested, although the user has it open", () => {
+  const client = TestClient.inLobby();
+  for (const room of ["ops", "old"]) client.run(openRoom, room);
+  client.state.roomStates.archived = ["old"];
+  expect(roomCandidates(client.state)).toEqual([{ name: "lobby" }, { name: "ops" }]);
 });

@@ -1,4 +1,6 @@
 /** Finds the values that a form suggests below a text field. */
+import { isArchived } from "../../machine/model/roomStates";
+import { isConversation, type State } from "../../machine/model/state";
 import { foldText } from "../../text/fuzzy";
 
 const SUGGESTIONS_MAX = 6;
@@ -11,6 +13,12 @@ export interface Candidate {
 export interface Suggestion extends Candidate {
   /** The field's text after the user has picked the suggestion. */
   text: string;
+}
+
+/** Leaves out archived rooms, to which nobody can be added. */
+export function roomCandidates(state: State): Candidate[] {
+  const known = [...state.rooms.filter((room) => !isConversation(room)), ...state.otherRooms];
+  return known.filter(({ name }) => !isArchived(state, name)).map(({ name }) => ({ name }));
 }
 
 /** For a field with one value. If the field has a whole name already, all other names are suggested. */
