@@ -7,7 +7,7 @@ import { countScalars } from "../../text/countScalars";
 import { addToOutbox } from "./outbox";
 import { goToNewest } from "./history";
 import { overdueChanges, waitingEntries, withWaiting } from "./waiting";
-import { saveDraft } from "./drafts";
+import { hasMode, saveDraft, saveMode } from "./drafts";
 import { loadEmojiNamesFor } from "./emojiConversion";
 import {
   composerRoom,
@@ -45,6 +45,7 @@ export function changeDraft(context: UpdateContext, text: string, inThread = fal
   // The list of rooms has the topics for completing `#`, and shows whether a partner's name has passed to another person.
   if (isDirect(room.name) || /^\/|#/.test(text)) refreshRooms(context, ROOMS_STALE_MS);
   loadEmojiNamesFor(context, text);
+  if (hasMode(room.draft)) saveMode(context, room);
   if (room.draft.editing !== null) return;
   saveDraft(context, draftKey(room), text);
   sendTyping(context, room, text.trim() !== "" && messageTextOf(text) !== null);
@@ -88,7 +89,8 @@ export function submitDraft(context: UpdateContext, nonce: string, inThread = fa
   room.note = null;
   if (editing !== null) {
     const message = findMessage(room, editing);
-    if (message && withWaiting(context.state, message).text !== text)
+    // After a reload, the message may be older than the loaded ones.
+    if (!message || withWaiting(context.state, message).text !== text)
       addToOutbox(context, room.name, nonce, { kind: "edit", id: editing, text });
     clearDraft(context, room);
     return;
@@ -127,7 +129,10 @@ export function takeDraft(context: UpdateContext, room: Room): string | null {
 }
 
 export function setBroadcast(context: UpdateContext, on: boolean): void {
-  if (context.state.thread) context.state.thread.draft.isBroadcast = on;
+  const { thread } = context.state;
+  if (!thread) return;
+  thread.draft.isBroadcast = on;
+  saveMode(context, thread);
   // Enter would do nothing on the checkbox.
   context.addEffect({ type: "focus_composer", inThread: true });
 }
@@ -146,7 +151,9 @@ export function focusComposer(context: UpdateContext, room: Room, evenOnPhones: 
 /** Clears the draft. If the user was editing a message, restores the text that the composer held before the edit. */
 export function clearDraft(context: UpdateContext, room: Room): void {
   const text = room.draft.editing === null ? "" : room.draft.textBeforeEdit;
+  const hadMode = hasMode(room.draft);
   room.draft = { text, replyTo: null, editing: null, textBeforeEdit: "" };
+  if (hadMode) saveMode(context, room);
   if (text === "") saveDraft(context, draftKey(room), text);
 }
 

@@ -1,6 +1,14 @@
-/** Drafts: the unsent texts in the composers of rooms and threads. */
+/**
+ * Drafts: the unsent texts in the composers of rooms and threads.
+ *
+ * `state.drafts` mirrors the browser's storage. It has a composer's text under its `draftKey`. A second entry has the
+ * composer's mode, if there is one: the edit in progress, or "Also send to".
+ */
+import type { Draft } from "../model/room";
 import { draftKey, type State, type Room } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
+
+const MODE_SUFFIX = " mode";
 
 export function saveDraft(context: UpdateContext, room: string, typed: string): void {
   // The browser must not save a password that the user types after the command `/password`.
@@ -9,19 +17,73 @@ export function saveDraft(context: UpdateContext, room: string, typed: string): 
   context.addEffect({ type: "save_draft", room, text });
 }
 
+/** Call this after a change of a draft that has or had a mode. Any other call would remove the mode of another tab. */
+export function saveMode(context: UpdateContext, room: Room): void {
+  const { editing, text, links, isBroadcast } = room.draft;
+  let mode = "";
+  if (editing !== null) mode = JSON.stringify({ editing, text, links });
+  else if (isBroadcast && text !== "") mode = JSON.stringify({ isBroadcast });
+  saveDraft(context, draftKey(room) + MODE_SUFFIX, mode);
+}
+
+export function hasMode({ editing, isBroadcast }: Draft): boolean {
+  return editing !== null || isBroadcast === true;
+}
+
+/** Returns the draft that the browser has saved for the composer of a room or a thread. */
+export function savedDraft({ drafts }: State, room: Room): Draft {
+  const text = drafts.get(draftKey(room)) ?? "";
+  const mode = parseMode(drafts.get(draftKey(room) + MODE_SUFFIX));
+  return { text, replyTo: null, editing: null, textBeforeEdit: mode.editing ? text : "", ...mode };
+}
+
+function parseMode(saved = ""): Partial<Draft> {
+  try {
+    return { ...(JSON.parse(saved) as Partial<Draft>) };
+  } catch {
+    return {};
+  }
+}
+
+/**
+ * Notes what another tab has saved. A tab that has only restored an edit follows its changes and its end, so that it
+ * does not send an outdated text.
+ */
+export function noteSavedDraft(state: State, key: string, saved: string): void {
+  const room = state.rooms.find(({ name, typedAt }) => name + MODE_SUFFIX === key && typedAt === 0);
+  const editing = room?.draft.editing;
+  const isShared = editing && editing === parseMode(state.drafts.get(key)).editing;
+  state.drafts.set(key, saved);
+  if (room && isShared && (parseMode(saved).editing ?? editing) === editing)
+    room.draft = savedDraft(state, room);
+}
+
+/** Returns the keys of the saved texts of a room and its threads. */
+export function textKeys({ drafts }: State, room: string): string[] {
+  return [...drafts.keys()].filter((key) => key.split(" ")[0] === room && !key.endsWith(MODE_SUFFIX));
+}
+
+/** Deletes all that is saved for the composers of a room and its threads. */
+export function deleteDrafts(context: UpdateContext, room: string): void {
+  for (const key of new Set([room, ...context.state.drafts.keys()]))
+    if (key.split(" ")[0] === room) saveDraft(context, key, "");
+}
+
 /** Turns the edit of a message that no longer exists into an ordinary draft. */
 export function endEditOfDeleted(context: UpdateContext, room: Room): void {
   const text = [room.draft.textBeforeEdit, room.draft.text].filter((part) => part !== "").join("\n");
   room.draft = { text, replyTo: null, editing: null, textBeforeEdit: "" };
   room.note = { text: "This message was deleted. You can send your text as a new message.", tone: "warn" };
   saveDraft(context, draftKey(room), text);
+  saveMode(context, room);
 }
 
-/**
- * Returns whether the room list shows a draft indicator beside the room. The current room needs no indicator, because
- * its draft is visible in the composer.
- */
-export function showsDraftMark({ current }: State, { name, draft }: Room): boolean {
+/** Returns whether the room or one of its threads has a draft that no visible composer shows. */
+export function showsDraftMark(state: State, { name, draft }: Room): boolean {
   const text = draft.editing === null ? draft.text : draft.textBeforeEdit;
-  return name !== current && text.trim() !== "";
+  if (name !== state.current && text.trim() !== "") return true;
+  const openThread = name === state.current && state.thread && draftKey(state.thread);
+  return textKeys(state, name).some(
+    (key) => key !== name && key !== openThread && state.drafts.get(key)?.trim(),
+  );
 }

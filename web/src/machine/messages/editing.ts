@@ -4,6 +4,7 @@ import { findMessage } from "../model/mergeMessages";
 import { composerRoom, type Message } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { focusComposer, isSentBy } from "./composer";
+import { saveMode } from "./drafts";
 import { findMentions } from "../../text/findMentions";
 import { addToOutbox } from "./outbox";
 import { withWaiting } from "./waiting";
@@ -28,6 +29,8 @@ export function startEdit(context: UpdateContext, id: string, inThread = false):
     editing: id,
     textBeforeEdit: editing === null ? text : textBeforeEdit,
   };
+  // An edit is saved at its first change, unless it replaces another edit, which a reload must not bring back.
+  if (editing !== null) saveMode(context, room);
   focusComposer(context, room, true);
 }
 
@@ -47,8 +50,10 @@ export function editLastMessage(context: UpdateContext, inThread = false): void 
 
 /** Removes a file from the message that is being edited. It is deleted when the user sends the edit. */
 export function removeLink(context: UpdateContext, link: string, inThread = false): void {
-  const draft = composerRoom(context.state, inThread)?.draft;
-  if (draft?.links) draft.links = draft.links.filter((other) => other !== link);
+  const room = composerRoom(context.state, inThread);
+  if (!room?.draft.links) return;
+  room.draft.links = room.draft.links.filter((other) => other !== link);
+  saveMode(context, room);
 }
 
 /** Replaces a mention that has notified nobody with the name that was meant. */

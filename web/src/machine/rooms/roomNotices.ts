@@ -1,6 +1,6 @@
 /** Handles the frames that report that the user has joined a room on another device, or is no longer in a room. */
 import type { Frame } from "../../protocol/frames";
-import { saveDraft } from "../messages/drafts";
+import { deleteDrafts, saveDraft, textKeys } from "../messages/drafts";
 import { isIgnored } from "../attention/ignoring";
 import { saveList } from "../attention/mentions";
 import { saveEntry } from "../messages/outbox";
@@ -108,8 +108,10 @@ export function loseRoom(context: UpdateContext, name: string, why: string, isQu
   const { state } = context;
   const unsent = state.outbox.filter((entry) => entry.room === name);
   const texts = unsent.flatMap(({ body }) => ("text" in body ? body.text : []));
-  const draftKeys = [name, ...[...state.drafts.keys()].filter((key) => key.startsWith(`${name} `))];
-  texts.push(...draftKeys.map((key) => state.drafts.get(key) ?? ""), editedText(findRoom(state, name)));
+  texts.push(
+    ...textKeys(state, name).map((key) => state.drafts.get(key) ?? ""),
+    editedText(findRoom(state, name)),
+  );
   const kept = texts.filter((text) => text.trim() !== "").map((text) => `${name} ${text}`);
   if (!isQuiet || kept.length > 0)
     context.showToast(kept.length > 0 ? `${why} What you had not sent there is kept.` : why, "warn");
@@ -125,7 +127,7 @@ export function loseRoom(context: UpdateContext, name: string, why: string, isQu
   // An attempt to open a room that a restore has lost must not delete the last copy of its messages.
   if (state.offline.copy.rooms.has(name)) dropLost(state.offline, ({ room }) => room === name);
   state.offline.copy.drop(name);
-  for (const key of draftKeys) saveDraft(context, key, "");
+  deleteDrafts(context, name);
   // No other room opens by itself, because the text that the user is typing would go to that room.
   if (state.current === name) state.current = "";
   closeRoom(context, name);

@@ -2,6 +2,7 @@
 import type { Action } from "../model/actionTypes";
 import { mayBeNew } from "../rooms/typedNames";
 import { openConnection } from "./connection";
+import { savedDraft } from "../messages/drafts";
 import { showUnsent } from "../messages/outbox";
 import { askForPassword } from "./session";
 import { isDirect, findOrAddRoom } from "../model/state";
@@ -45,6 +46,7 @@ export function startWebApp(context: UpdateContext, action: StartAction): void {
     room.joined = true;
     setHeld(room, state.lists.held.includes(room.name));
   }
+  for (const room of state.rooms) room.draft = savedDraft(state, room);
   for (const entry of state.outbox) if (entry.body.kind === "send") showUnsent(state, entry);
   // Without a token, the saved name only prefills the sign-in form, because somebody else may have taken the name.
   if (state.token === null) {

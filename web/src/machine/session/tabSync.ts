@@ -13,6 +13,7 @@ import {
   showUnsent,
   setEntryProblem,
 } from "../messages/outbox";
+import { noteSavedDraft } from "../messages/drafts";
 import { removeRoom } from "../rooms/rooms";
 import { isOtherUser, resetUser } from "./session";
 import type { Room } from "../model/room";
@@ -121,7 +122,7 @@ function onDraftChanged(
   context: UpdateContext,
   { room: name, text }: Extract<TabChange, { kind: "draft" }>,
 ): void {
-  context.state.drafts.set(name, text);
+  noteSavedDraft(context.state, name, text);
   const room = findRoom(context.state, name);
   if (!room || context.now - room.typedAt < DRAFT_SYNC_PAUSE_MS) return;
   if (room.draft.editing !== null) room.draft.textBeforeEdit = text;
