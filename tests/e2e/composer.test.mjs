@@ -283,6 +283,10 @@ test("Retry sends a refused message again, Up edits it, and the draft returns af
   await row.hover();
   await page.getByRole("button", { name: "Edit" }).click();
   await box.fill("a typo");
+  await page.reload();
+  await page.getByText("Editing your message").waitFor();
+  await expect(box).toHaveValue("a typo");
+  await box.focus();
   await page.keyboard.press("Enter");
   await expect(box).toHaveValue("half a thought");
   const edited = article(page, "a typo").locator("time", { hasText: "(edited)" });
