@@ -47,6 +47,17 @@ test("a thread has its own draft, and a reply from it answers its first message"
   expect(client.room("lobby").draft.text).toBe("for the room");
 });
 
+test("a thread's draft keeps 'Also send to' while the thread is closed", () => {
+  const client = inThread();
+  client.run(changeDraft, "done", true);
+  client.run(setBroadcast, true);
+  client.run(openRoom, "ops");
+  client.run(openRoom, "lobby");
+  client.run(openThread, "bob.1");
+  client.run(submitComposer, "n1", true);
+  expect(client.state.outbox).toMatchObject([{ body: { text: "done", isBroadcast: true } }]);
+});
+
 test.each(["done", "/me is done", "/reply done"])("%j can also be sent to the room", (typed) => {
   const client = inThread();
   client.run(changeDraft, typed, true);

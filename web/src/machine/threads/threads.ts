@@ -1,12 +1,12 @@
 /** Asks for the summaries of threads, opens a thread in the panel, and folds replies out of the room. */
 import type { Frame } from "../../protocol/frames";
+import { savedDraft } from "../messages/drafts";
 import { THREAD_IDS_MAX } from "../../protocol/limits";
 import { findShownMessage } from "../messages/composer";
 import { findMessage, mergeMessages, remove } from "../model/mergeMessages";
 import {
   ALL_ROOMS,
   currentRoom,
-  draftKey,
   findRoom,
   hasNode,
   newRoom,
@@ -83,7 +83,7 @@ export function openThread(context: UpdateContext, id: string): void {
   if (state.thread?.threadId === rootId) return;
   const root = findShownMessage(state, rootId);
   const thread = { ...newRoom(room.name), threadId: rootId, timeline: Timeline.of(root ? [root] : []) };
-  thread.draft.text = state.drafts.get(draftKey(thread)) ?? "";
+  thread.draft = savedDraft(state, thread);
   state.thread = thread;
   state.attention.openThread = null;
 }
