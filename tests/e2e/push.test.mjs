@@ -279,7 +279,7 @@ test("the dialog adds an ntfy topic, and an e-mail address with its code", async
   await fill("Code from the mail", code);
   await dialog.getByText("Confirmed E-mail").waitFor();
   await dialog.getByRole("button", { name: "Send a test" }).click();
-  await dialog.getByText("ntfy (127.0.0.1): sent (201 Created)").waitFor();
+  await dialog.getByText("1. ntfy (127.0.0.1): sent (201 Created)").waitFor();
   assert.equal((await service.next()).url.pathname, "/anns-phone");
   await dialog.getByRole("button", { name: "Remove ntfy" }).click();
   await dialog.getByText("1. E-mail").waitFor();

@@ -1,10 +1,11 @@
 import { readFileSync } from "node:fs";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import type { Frame } from "../../protocol/frames";
 import type { NotifyLevel } from "../../protocol/generated";
 import { isWithinHours, parseQuietHours } from "../../text/quietHours";
 import { localZone } from "../../text/zones";
 import { presenceText } from "../model/state";
+import { testTargets, type Report } from "../panels/notifyChanges";
 import { toggleSound } from "../panels/settings";
 import { TestClient } from "../testClient";
 import { alertsAt, defaultLevel } from "./alertRules";
@@ -106,6 +107,21 @@ describe("a user who is active", () => {
     client.advance(2000);
     expect(only("read", client.takeSent())).toMatchObject([{ since: { [ORIGIN]: 1 } }]);
   });
+});
+
+test("two topics on one server get distinct results, each with its own tone", () => {
+  const tests = [
+    { id: PHONE.id, ok: true, answer: "200 OK" },
+    { id: "b2", ok: false, answer: "403 Forbidden" },
+  ];
+  const client = hiddenTab({ targets: [PHONE, { ...PHONE, id: "b2" }], tests });
+  const report = vi.fn<Report>();
+  client.run(testTargets, report);
+  client.answer();
+  expect(report.mock.lastCall?.[0].lines).toEqual([
+    { text: `1. ntfy (${PHONE.name}): sent (200 OK)`, tone: "info" },
+    { text: `2. ntfy (${PHONE.name}): failed (403 Forbidden)`, tone: "warn" },
+  ]);
 });
 
 describe("the commands", () => {

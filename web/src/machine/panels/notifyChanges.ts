@@ -13,7 +13,10 @@ import { nodeTime, placeName, type ComposerNote, type State } from "../model/sta
 import type { UpdateContext } from "../model/updateContext";
 import { requestAnswer } from "../people/accountRequests";
 
-export type Report = (note: ComposerNote, context: UpdateContext) => void;
+/** If the parts of a change have ended differently, `lines` has each line of the text with its own tone. */
+export type ChangeOutcome = ComposerNote & { lines?: ComposerNote[] };
+
+export type Report = (note: ChangeOutcome, context: UpdateContext) => void;
 
 export const SAVED_LOCALLY = "Saved only on this device.";
 
@@ -116,16 +119,22 @@ export function removeTarget(context: UpdateContext, target: TargetInfo, report:
 
 /** Sends a test to all targets that do not wait for a code, and reports what each service has answered. */
 export function testTargets(context: UpdateContext, report: Report): void {
-  // A target that its service no longer knows is missing from the answer's list.
-  const names = new Map(context.state.alerts.targets.map((target) => [target.id, targetName(target)]));
+  // A target that its service no longer knows is missing from the answer's list. The numbers tell two topics on
+  // one server apart, because the topics' names are secret.
+  const names = new Map(
+    context.state.alerts.targets.map((target, index) => [target.id, `${index + 1}. ${targetName(target)}`]),
+  );
   requestAnswer(context, { type: "notify_target", test: true }, (answer, context) => {
     if (answer.type === "error") return report({ text: answer.message, tone: "warn" }, context);
     const tests = (answer.type === "notify" && answer.tests) || [];
-    const lines = tests.map(
-      ({ id, ok, answer }) => `${names.get(id) ?? "A new address"}: ${ok ? "sent" : "failed"} (${answer})`,
-    );
-    if (tests.some((test) => test.has_button)) lines.push("Choose Acknowledge there to confirm the device.");
-    report({ text: lines.join("\n"), tone: tests.every(({ ok }) => ok) ? "info" : "warn" }, context);
+    const lines = tests.map(({ id, ok, answer }): ComposerNote => ({
+      text: `${names.get(id) ?? "A new address"}: ${ok ? "sent" : "failed"} (${answer})`,
+      tone: ok ? "info" : "warn",
+    }));
+    if (tests.some((test) => test.has_button))
+      lines.push({ text: "Choose Acknowledge there to confirm the device.", tone: "info" });
+    const text = lines.map((line) => line.text).join("\n");
+    report({ text, tone: tests.every(({ ok }) => ok) ? "info" : "warn", lines }, context);
   });
 }
 

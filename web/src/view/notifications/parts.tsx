@@ -1,7 +1,7 @@
 /** Parts that the sections of the dialog for notifications share. */
-import { createSignal, type JSX } from "solid-js";
+import { createSignal, For, type JSX } from "solid-js";
 import type { ComposerNote } from "../../machine/model/state";
-import { SAVED_LOCALLY } from "../../machine/panels/notifyChanges";
+import { SAVED_LOCALLY, type ChangeOutcome } from "../../machine/panels/notifyChanges";
 import { sanitizeText } from "../../text/sanitize";
 
 export const LINK = "rounded text-accent underline pointer-coarse:min-h-11";
@@ -24,21 +24,22 @@ export function Section(props: { title: string; children: JSX.Element }): JSX.El
  * section that shows the new value itself.
  */
 export function useOutcome() {
-  const [note, setNote] = createSignal<ComposerNote>();
+  const [note, setNote] = createSignal<ChangeOutcome>({ text: "", tone: "info" });
   let line: HTMLParagraphElement | undefined;
-  const report = (note: ComposerNote) => {
+  const report = (note: ChangeOutcome) => {
     setNote(note);
     requestAnimationFrame(() => line?.scrollIntoView({ block: "nearest" }));
   };
   const reportBriefly = ({ text, tone }: ComposerNote) =>
     report({ text: tone === "warn" ? text : text.endsWith(SAVED_LOCALLY) ? SAVED_LOCALLY : "", tone });
+  const lines = () => (note().lines ?? [note()]).filter(({ text }) => text !== "");
   const Outcome = () => (
-    <p
-      ref={line}
-      role="status"
-      class={`remote text-xs whitespace-pre-line not-empty:mt-1.5 ${note()?.tone === "warn" ? "text-bad" : "text-muted"}`}
-    >
-      {note() && sanitizeText(note()?.text ?? "")}
+    <p ref={line} role="status" class="remote text-xs whitespace-pre-line not-empty:mt-1.5">
+      <For each={lines()}>
+        {({ text, tone }) => (
+          <span class={`block ${tone === "warn" ? "text-bad" : "text-muted"}`}>{sanitizeText(text)}</span>
+        )}
+      </For>
     </p>
   );
   return { report, reportBriefly, Outcome };
