@@ -20,6 +20,19 @@ async function owner_on(browser, on_end, device) {
   return { team, page, leaver };
 }
 
+test("the audit log suggests people, and an external member's invitation only possible rooms", async ({ browser, on_end }) => {
+  const { page, leaver } = await owner_on(browser, on_end, DESKTOP);
+  await leaver.ask({ type: "profile", full_name: "Leo Lindqvist" });
+  await press(page, "Audit log");
+  const person = page.getByRole("combobox", { name: "Person" });
+  await person.fill("Leo Lind");
+  await expect.poll(() => person.evaluate((input) => Array.from(input.list.options, ({ value }) => value))).toEqual(["leo"]);
+
+  await press(page, "Invitations", "Invite an external member");
+  await page.getByRole("button", { name: "+ ops" }).waitFor();
+  await expect(page.getByRole("button", { name: "+ lobby" })).toHaveCount(0);
+});
+
 for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: TOUCH_PHONE })) {
   test(`the Administration view on a ${name}`, async ({ browser, on_end }) => {
     const { team, page, leaver } = await owner_on(browser, on_end, device);

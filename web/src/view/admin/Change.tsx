@@ -74,6 +74,7 @@ export function Change(props: {
               {(field) => (
                 <Field
                   field={field}
+                  change={props.form.change}
                   value={model.values()[field.key]}
                   set={(value) => model.set(field.key, value)}
                 />

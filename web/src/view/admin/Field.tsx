@@ -2,7 +2,7 @@
 import { createSignal, For, Index, Match, onMount, Switch, untrack, type JSX } from "solid-js";
 import { type State } from "../../machine/model/state";
 import { knownPeople } from "../../machine/people/knownPeople";
-import type { FormField, FormValue } from "../../protocol/generated";
+import type { FormField, FormValue, FormValues } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
 import { localZone } from "../../text/zones";
 import { useChat } from "../context";
@@ -22,6 +22,8 @@ const CONTROL = "field mt-1 px-3 py-2 pointer-coarse:min-h-11";
 
 interface FieldProps {
   field: FormField;
+  /** The change that the form describes. */
+  change: FormValues;
   value: FormValue | undefined;
   set: (value: FormValue) => void;
 }
@@ -255,6 +257,21 @@ function PersonField(props: TextProps): JSX.Element {
   return <TextField {...props} suggestions={suggestOne(people(state, props.field), props.text)} />;
 }
 
+/** The suggestions for a list's filter that takes a person. The browser shows them below the input that names `id`. */
+export function PeopleList(props: { id: string; field: FormField; text: string }): JSX.Element {
+  const { state } = useChat();
+  useMatches(() => `@${props.text.replace(/^@/, "").toLowerCase()}`);
+  return (
+    <datalist id={props.id}>
+      <Index each={suggestOne(people(state, props.field), props.text)}>
+        {(person) => (
+          <option value={sanitizeLine(person().name)}>{sanitizeLine(person().fullName ?? "")}</option>
+        )}
+      </Index>
+    </datalist>
+  );
+}
+
 /** Takes any names, which the node checks, and suggests the known ones. */
 function NamesField(props: FieldProps): JSX.Element {
   const { state } = useChat();
@@ -273,7 +290,10 @@ function NamesField(props: FieldProps): JSX.Element {
       field={props.field}
       text={text()}
       set={(typed) => props.set(splitNames(setText(typed)))}
-      suggestions={suggestNext(isRooms() ? roomCandidates(state) : people(state, props.field), text())}
+      suggestions={suggestNext(
+        isRooms() ? roomCandidates(state, props.change) : people(state, props.field),
+        text(),
+      )}
       sign="+ "
     />
   );

@@ -7,6 +7,7 @@ import { useChat } from "../context";
 import { LoadProblem, QUIET_BUTTON } from "../parts/accountParts";
 import { Change } from "./Change";
 import { Details } from "./Details";
+import { PeopleList } from "./Field";
 import { clientZone, FormButtons } from "./parts";
 import { Rows } from "./Rows";
 import { useTable } from "./useTable";
@@ -122,6 +123,8 @@ function summary(table: Table | undefined, isFiltered: boolean): string[] {
 
 function Filter(props: { field: FormField; set: (value: string) => void }): JSX.Element {
   const id = () => `filter-${props.field.key}`;
+  const listId = () => (props.field.kind === "person" ? `${id()}-people` : undefined);
+  const [typed, setTyped] = createSignal("");
   const changed = (event: { currentTarget: { value: string } }) =>
     props.set(event.currentTarget.value.trim());
   return (
@@ -136,9 +139,11 @@ function Filter(props: { field: FormField; set: (value: string) => void }): JSX.
             id={id()}
             type={props.field.kind === "date" ? "date" : "text"}
             size={9}
+            list={listId()}
             class={FIELD}
             autocomplete="off"
             autocapitalize="none"
+            onInput={(event) => setTyped(event.currentTarget.value)}
             onChange={changed}
           />
         }
@@ -148,6 +153,7 @@ function Filter(props: { field: FormField; set: (value: string) => void }): JSX.
           <Index each={props.field.choices}>{(choice) => <option>{sanitizeLine(choice())}</option>}</Index>
         </select>
       </Show>
+      <Show when={listId()}>{(list) => <PeopleList id={list()} field={props.field} text={typed()} />}</Show>
     </div>
   );
 }

@@ -46,5 +46,11 @@ test("an archived room is not suggested, although the user has it open", () => {
   const client = TestClient.inLobby();
   for (const room of ["ops", "old"]) client.run(openRoom, room);
   client.state.roomStates.archived = ["old"];
-  expect(roomCandidates(client.state)).toEqual([{ name: "lobby" }, { name: "ops" }]);
+  expect(roomCandidates(client.state, { action: "invite" })).toEqual([{ name: "lobby" }, { name: "ops" }]);
+});
+
+test.each(["invite_external", "set_external"])("the form for %s does not suggest the lobby", (action) => {
+  const client = TestClient.inLobby();
+  client.run(openRoom, "ops");
+  expect(roomCandidates(client.state, { action })).toEqual([{ name: "ops" }]);
 });

@@ -1,6 +1,7 @@
 /** Finds the values that a form suggests below a text field. */
 import { isArchived } from "../../machine/model/roomStates";
-import { isConversation, type State } from "../../machine/model/state";
+import { DEFAULT_ROOM, isConversation, type State } from "../../machine/model/state";
+import type { FormValues } from "../../protocol/generated";
 import { foldText } from "../../text/fuzzy";
 
 const SUGGESTIONS_MAX = 6;
@@ -15,10 +16,12 @@ export interface Suggestion extends Candidate {
   text: string;
 }
 
-/** Leaves out archived rooms, to which nobody can be added. */
-export function roomCandidates(state: State): Candidate[] {
+/** Leaves out the rooms that the node would refuse: archived ones, and the lobby for an external member. */
+export function roomCandidates(state: State, { action }: FormValues): Candidate[] {
+  const isForExternal = action === "invite_external" || action === "set_external";
   const known = [...state.rooms.filter((room) => !isConversation(room)), ...state.otherRooms];
-  return known.filter(({ name }) => !isArchived(state, name)).map(({ name }) => ({ name }));
+  const isRefused = (name: string) => isArchived(state, name) || (isForExternal && name === DEFAULT_ROOM);
+  return known.filter(({ name }) => !isRefused(name)).map(({ name }) => ({ name }));
 }
 
 /** For a field with one value. If the field has a whole name already, all other names are suggested. */
