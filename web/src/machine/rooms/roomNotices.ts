@@ -3,6 +3,7 @@ import type { Frame } from "../../protocol/frames";
 import { deleteDrafts, saveDraft, textKeys } from "../messages/drafts";
 import { isIgnored } from "../attention/ignoring";
 import { saveList } from "../attention/mentions";
+import { removeFromLists } from "../messages/liveLists";
 import { saveEntry } from "../messages/outbox";
 import { joinRoom } from "./joining";
 import { showFirstOwnRoom, closeRoom, onRoom } from "./rooms";
@@ -119,7 +120,7 @@ export function loseRoom(context: UpdateContext, name: string, why: string, isQu
   if (kept.length > 0) saveList(context, "unsent", [...new Set([...state.lists.unsent, ...kept])]);
   state.outbox = state.outbox.filter((entry) => entry.room !== name);
   for (const { nonce } of unsent) context.addEffect({ type: "delete_outbox_entry", nonce });
-  state.search.results = state.search.results.filter((message) => message.room !== name);
+  removeFromLists(state, (room) => room === name);
   forgetTextsIn(state.attention, (room) => room === name);
   state.announcement = "";
   state.lossCount++;
