@@ -125,7 +125,7 @@ test("the welcome returns until it is done, and the owner changes name, rooms an
 
   await administer(olga, "Team settings", "Rooms for new members", "Change rooms");
   await olga.getByRole("textbox", { name: "Rooms", exact: true }).fill("release-planning, ops");
-  await press(olga, "Continue", "Create rooms", "Done", "Invitations");
+  await press(olga, "Continue", "Done", "Invitations");
   assert.match(team.command("team", "show"), / release-planning, ops$/m);
   await table_row(olga, "team link").click();
   await press(olga, "Replace link", "Replace team link");
