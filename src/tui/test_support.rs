@@ -448,6 +448,15 @@ impl TestClient {
         rows[rows.len().saturating_sub(count)..].join("\n")
     }
 
+    /// Asserts that the text column has these words, wherever its rows wrap.
+    #[track_caller]
+    pub fn reads(&self, words: &str) {
+        let rows = self.message_rows();
+        let texts = rows.iter().filter_map(|row| Some(row.split_once(" │ ")?.1));
+        let text = Vec::from_iter(texts).join(" ");
+        assert!(text.contains(words), "no {words:?} on\n{}", self.screen());
+    }
+
     /// Returns the rows of the message area as text.
     pub fn message_rows(&self) -> Vec<String> {
         rows_of(

@@ -12,6 +12,7 @@ use chat_protocol::{MessageId, Origin, Ts};
 use self::live_buffer::LiveBuffer;
 use super::ignored::IgnoredUsers;
 
+pub(crate) mod authors;
 pub(crate) mod folded;
 mod live_buffer;
 mod notices;
@@ -135,6 +136,7 @@ pub struct Timeline {
     newer_requested: u64,
     /// The messages whose long blocks the user has unfolded.
     pub(crate) unfolded: HashSet<MessageId>,
+    pub(crate) authors: authors::Authors,
 }
 
 impl Timeline {
@@ -296,6 +298,7 @@ impl Timeline {
             outside: std::mem::take(&mut self.outside),
             may_have_unread_replies: self.may_have_unread_replies,
             ignored: std::mem::take(&mut self.ignored),
+            authors: std::mem::take(&mut self.authors),
             ..Timeline::default()
         };
     }

@@ -3,6 +3,7 @@
 pub(super) mod file_rows;
 mod footer_rows;
 pub(super) mod list_rows;
+mod name_column;
 mod quote_rows;
 mod reaction_rows;
 pub(super) mod screen;

@@ -9,7 +9,7 @@ use ratatui::text::{Line, Span};
 
 use super::quote_rows;
 use super::text_renderer::TextRenderer;
-use super::{file_rows, footer_rows, reaction_rows};
+use super::{file_rows, footer_rows, name_column, reaction_rows};
 use crate::input::keys::Action;
 use crate::model::event::OutboxEntry;
 use crate::model::room::TuiRoom;
@@ -24,10 +24,6 @@ use crate::text::wrap::wrap;
 
 /// The index of the span with the author's name in a message's row. The time comes first.
 pub const NAME_SPAN: usize = 1;
-
-/// Stands beside the name of an app. No name has a space, so nobody can imitate it.
-const APP_MARK: &str = " app";
-const EXTERNAL_MARK: &str = " external";
 
 /// The width of a time such as "12:04 " in cells.
 const TIME_CELLS: usize = 6;
@@ -57,19 +53,13 @@ pub struct TimelineView<'a> {
 impl<'a> TimelineView<'a> {
     pub fn new(state: &'a State, room: &'a TuiRoom, area: Rect) -> TimelineView<'a> {
         let cells = usize::from(area.width);
-        let name_cells = match cells {
-            ..30 => 4,
-            30..45 => 8,
-            45..79 => 10,
-            79.. => 14,
-        };
         TimelineView {
             state,
             room,
             theme: state.theme,
             height: usize::from(area.height),
             cells,
-            name_cells,
+            name_cells: name_column::cells(state, room, cells),
         }
     }
 
@@ -427,11 +417,7 @@ impl<'a> TimelineView<'a> {
         } else {
             (" ", self.theme.quiet())
         };
-        let mark = match writer {
-            Some((_, uid)) if self.state.directory.apps.contains(uid) => APP_MARK,
-            Some((_, uid)) if self.state.directory.is_external(uid) => EXTERNAL_MARK,
-            Some(_) | None => "",
-        };
+        let mark = writer.map_or("", |(_, uid)| name_column::mark(self.state, uid));
         let mut ts = ts;
         let mut writer = writer;
         // The mark must not shorten an app's name, so a long name gets a row for itself.

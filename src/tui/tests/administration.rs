@@ -42,11 +42,8 @@ fn a_device_is_signed_out_by_its_number_in_the_list() {
         {"device": "22", "name": "phone", "address": "192.0.2.7", "seen": MORNING},
     ]);
     list_devices(&mut alice, devices);
-    let screen = alice.screen();
-    assert!(
-        screen.contains("phone  (192.0.2.7)") && screen.contains("seen 2026-11-22 09:00"),
-        "{screen}"
-    );
+    alice.reads("phone  (192.0.2.7)");
+    alice.reads("seen 2026-11-22 09:00");
     let phone = json!({"type": "sign_out", "device": "22"});
     assert_asks(&mut alice, "/signout 2", phone);
     let others = json!({"type": "sign_out", "others": true});

@@ -15,6 +15,7 @@ mod message_actions;
 mod monitoring;
 mod monitoring_files;
 mod monitoring_layout;
+mod name_column;
 mod navigation;
 mod notifications;
 mod opening;

@@ -62,7 +62,7 @@ fn the_limit_stands_beside_the_topic_and_follows_the_notices() {
     assert!(top_row(&alice).contains("#lobby  deploys and tea · kept for 30 days"));
     let line = "are kept for 30 days; older ones will be deleted from";
     assert!(alice.screen().contains(line), "{}", alice.screen());
-    assert!(alice.screen().contains("2026-11-22 10:00"));
+    alice.reads("2026-11-22 10:00");
     receive(&mut alice, &notice(30));
     assert_eq!(statements(&alice), 1, "the limit has not changed");
     receive(&mut alice, &notice(0));

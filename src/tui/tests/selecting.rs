@@ -371,10 +371,14 @@ fn a_click_marks_a_message_and_a_click_elsewhere_removes_the_mark() {
 
     let mut long = TestClient::in_lobby(40, 12, sample_messages(0..60));
     long.press(KeyCode::PageUp);
-    let row = long.message_rows()[3].clone();
-    click(&mut long, row.trim());
+    let rows = long.message_rows();
+    let text = rows[3..]
+        .iter()
+        .find_map(|row| Some(&row[row.find("line ")?..]))
+        .unwrap();
+    click(&mut long, text);
     select(&mut long);
-    assert!(chosen(&long).contains(row.trim().rsplit("  ").next().unwrap().trim()));
+    assert!(chosen(&long).starts_with(text));
 }
 
 #[test]

@@ -360,7 +360,7 @@ fn a_mention_in_a_room_below_the_visible_list_is_indicated() {
 
 #[test]
 fn the_top_row_shows_the_author_of_a_partly_visible_message() {
-    let long = "many words that go on and on ".repeat(40);
+    let long = "many words that go on and on ".repeat(50);
     let mut alice = TestClient::in_lobby(80, 12, vec![message(1, "bob", &long)]);
     alice.press(KeyCode::PageUp);
     alice.press(KeyCode::PageDown);

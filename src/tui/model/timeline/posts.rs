@@ -61,6 +61,9 @@ impl Timeline {
                 message,
                 copies: 0,
             };
+            if !post.ignored {
+                self.authors.remember(&post.message);
+            }
             self.items.insert(place, Item::Post(Box::new(post)));
             return InsertResult::New;
         };

@@ -45,8 +45,8 @@ fn unread_replies_to_an_old_message_get_one_line_that_opens_the_thread() {
     assert_eq!(alice.counts("lobby"), (0, 0));
     tell_unread(&mut alice, &replies);
     insta::assert_snapshot!(alice.last_rows(2), @"
-    09:02            ivo │ lunch?
-    09:04                │ ↳ 2 new replies to bob: who has the key?
+    09:02    ivo │ lunch?
+    09:04        │ ↳ 2 new replies to bob: who has the key?
     ");
     alice.alt(KeyCode::Char('m'));
     alice.press(KeyCode::Enter);
@@ -85,7 +85,7 @@ fn a_reply_without_a_first_message_is_shown_once_the_node_says_so() {
         .started(vec![answer(2, "in the vault")]);
     insta::assert_snapshot!(alice.last_rows(2), @"
     ───────────────────────── Sunday, 22 November 2026 ─────────────────────────
-    09:02            │ ↳ 1 reply to an earlier message
+    09:02        │ ↳ 1 reply to an earlier message
     ");
     alice.answer(
         "threads",
@@ -217,7 +217,7 @@ fn a_pointer_goes_beside_its_thread_and_stays_new_if_nobody_was_looking() {
     alice.state.close_thread();
     alice.wait(1);
     insta::assert_snapshot!(alice.last_rows(2), @"
-    09:02                │ ↳ 1 new reply (mentions you) in the thread above
+    09:02        │ ↳ 1 new reply (mentions you) in the thread above
     │ ▎ lena: @alice?
     ");
 }

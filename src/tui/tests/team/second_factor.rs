@@ -68,7 +68,7 @@ fn signing_out_everywhere_says_that_the_second_factor_stays() {
     );
     insta::assert_snapshot!(alice.last_rows(5), @"
     ─────────────────────────── Sunday, 22 November 2026 ───────────────────────────
-    · │ two-factor authentication stays on; if it is not yours,
-    │ the operator removes it with: chat user reset-2fa alice
+    · │ two-factor authentication stays on; if it is not yours, the
+    │ operator removes it with: chat user reset-2fa alice
     ");
 }

@@ -38,7 +38,7 @@ fn an_urgent_message_stays_in_sight_and_alerts_at_each_round_until_it_is_taken()
     alice.answer("acknowledge", urgent("acknowledged", 1));
     alice.does_not_see("URGENT");
     insta::assert_snapshot!(alice.last_rows(2), @"
-    09:01            bob │ @oncall the shop is down
+    09:01    bob │ @oncall the shop is down
     │ urgent · acknowledged by alice
     ");
 }
@@ -121,7 +121,7 @@ fn a_refusal_says_that_the_message_was_sent_all_the_same() {
     send(&mut alice);
     alice.refuse("urgent", "forbidden", "guests cannot");
     alice.sees("“@ivo the shop is down” was sent, but is not urgent:");
-    alice.sees("guests cannot");
+    alice.reads("guests cannot");
     alice.wait(10);
     assert_eq!(alice.request("urgent"), None);
 }
