@@ -284,3 +284,24 @@ async fn a_list_of_rooms_that_cannot_be_saved_is_reported_when_the_client_quits(
     );
     node.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn hidden_side_lists_stay_hidden_after_a_restart() {
+    let node = TestNode::start().await;
+    let home = HomeDir::new();
+    let at = [node.node.listen];
+    let mut alice = Terminal::start(&home, "alice", &at, (120, 35));
+    alice.wait_for_text("│ ● alice");
+    alice.press("\x1bh");
+    alice.wait_for_text("the side lists are hidden");
+    alice.press(QUIT);
+    assert!(alice.wait_exit().success());
+
+    let mut alice = Terminal::start(&home, "alice", &at, (120, 35));
+    alice.wait_until("the lobby without side lists", |screen| {
+        screen.contains("connected to n1") && screen.trim_start().starts_with("#lobby")
+    });
+    alice.press("\x1bh");
+    alice.wait_for_text("│ ● alice");
+    node.node.stop().await;
+}
