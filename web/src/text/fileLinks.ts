@@ -88,3 +88,8 @@ function decodeName(encoded: string): string {
     return UNNAMED;
   }
 }
+
+/** Returns the file to which a single link leads. */
+export function fileOfLink(link: string): Attachment | undefined {
+  return attachmentsOf(messageOfLink(link), link)[0];
+}

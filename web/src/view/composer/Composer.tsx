@@ -27,7 +27,7 @@ import { BroadcastBox } from "../threads/BroadcastBox";
 import { ComposerBars } from "./ComposerBars";
 import { continueList } from "./formatting/edits";
 import { applyEdit, COMMAND_KEY, formatOfKey } from "./formatting/formats";
-import { FormattingBar, FormattingToggle } from "./formatting/FormattingBar";
+import { FormattingToggle, isFormattingShown } from "./formatting/FormattingToggle";
 import { PasteBar } from "./formatting/PasteBar";
 import { TypingIndicator } from "./TypingIndicator";
 import { Completion } from "./Completion";
@@ -36,6 +36,7 @@ import { lazyView } from "../lazyView";
 import { ExternalReadersBar } from "./ExternalReadersBar";
 
 const ArchivedBar = lazyView(() => import("./ArchivedBar").then((part) => part.ArchivedBar));
+const FormattingBar = lazyView(() => import("./formatting/FormattingBar").then((part) => part.FormattingBar));
 
 /** The length counter shows a warning once the text reaches this fraction of the limit. */
 const WARN_FROM = 0.9;
@@ -251,7 +252,9 @@ function ComposerField(props: { room: Room }): JSX.Element {
           <span class="sr-only">{inThread() ? "Send reply" : "Send"}</span>
           <Send class="size-4.5" />
         </button>
-        <FormattingBar area={() => area} text={draft().text} />
+        <Show when={isFormattingShown()}>
+          <FormattingBar area={() => area} text={draft().text} />
+        </Show>
       </form>
       <div
         class={`flex items-center gap-3 px-1.5 text-xs text-muted ${inThread() ? "h-8" : "h-6 pointer-coarse:h-4 very-low:h-4"}`}

@@ -1,24 +1,20 @@
 /** The files above a composer: the uploads for a new message, or the files of the message that is being edited. */
-import { createSignal, For, Show, untrack, type JSX } from "solid-js";
-import { isOnline, uploadsOf, type Upload } from "../../browser/files/uploads";
+import { For, Show, untrack, type JSX } from "solid-js";
+import { uploadsOf } from "../../browser/files/uploads";
 import { focusComposer } from "../../machine/messages/composer";
 import { removeLink } from "../../machine/messages/editing";
 import { placeName, type Room } from "../../machine/model/state";
-import { attachmentsOf, messageOfLink } from "../../text/fileLinks";
-import { formatSize } from "../../text/fileNames";
+import { fileOfLink } from "../../text/fileLinks";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
-import { Close } from "../parts/icons";
 import { lazyView } from "../lazyView";
-import { isBrokenImage, Thumbnail } from "./fileParts";
-import { FileIcon } from "./fileIcons";
+import { isBrokenImage } from "./fileParts";
 import { takePastesAndDrops } from "./pasteAndDrop";
 
+const AttachedFiles = lazyView(() => import("./AttachedFiles").then((part) => part.AttachedFiles));
 const ClosedLinks = lazyView(() => import("./ClosedLinks").then((part) => part.ClosedLinks));
 
 const LINK_BUTTON = "min-h-6 rounded px-1 font-semibold text-accent underline pointer-coarse:min-h-11";
-
-const fileOf = (link: string) => attachmentsOf(messageOfLink(link), link)[0];
 
 export function DraftFiles(props: { room: Room }): JSX.Element {
   const chat = useChat();
@@ -55,34 +51,17 @@ export function DraftFiles(props: { room: Room }): JSX.Element {
         </div>
       </Show>
       <Show when={shown().length + links().length > 0}>
-        <ul aria-label="Attached files" class="flex gap-2 overflow-x-auto py-1.5 sm:max-h-40 sm:flex-wrap">
-          <For each={shown()}>
-            {(upload) => (
-              <UploadChip upload={upload} remove={() => act(() => uploads.remove(room, upload))} />
-            )}
-          </For>
-          <For each={links()}>
-            {(link) => (
-              <Show when={fileOf(link)}>
-                {(file) => (
-                  <Chip
-                    name={file().name}
-                    picture={<Thumbnail file={file()} />}
-                    action="Remove"
-                    remove={() => act(() => run(removeLink, link, inThread))}
-                  >
-                    {formatSize(file().size)}
-                  </Chip>
-                )}
-              </Show>
-            )}
-          </For>
-        </ul>
+        <AttachedFiles
+          uploads={shown()}
+          links={links()}
+          removeUpload={(upload) => act(() => uploads.remove(room, upload))}
+          removeLink={(link) => act(() => run(removeLink, link, inThread))}
+        />
       </Show>
       <div class="max-h-32 overflow-y-auto px-2 text-xs">
         <For each={shown()}>
           {(upload) => (
-            <Show when={upload.status.is === "done" && isBrokenImage(fileOf(upload.status.link))}>
+            <Show when={upload.status.is === "done" && isBrokenImage(fileOfLink(upload.status.link))}>
               <p role="status" class="remote pb-1 text-warn">
                 {sanitizeLine(upload.name)} is damaged, too large to show, or not an image. It is sent as a
                 plain file.
@@ -135,95 +114,5 @@ export function DraftFiles(props: { room: Room }): JSX.Element {
         {announcement()}
       </span>
     </>
-  );
-}
-
-function UploadChip(props: { upload: Upload; remove: () => void }): JSX.Element {
-  const { state } = useChat();
-  const [isUnreadable, setUnreadable] = createSignal(false);
-  const size = () => formatSize(props.upload.size);
-  const percent = () => {
-    const { status, blob } = props.upload;
-    return status.is === "running" ? Math.floor((100 * status.bytes) / Math.max(1, blob.size)) : 0;
-  };
-  const isPending = () => ["waiting", "running"].includes(props.upload.status.is);
-  const detail = () =>
-    ({
-      waiting: isOnline(state) ? "Waiting…" : "Waiting for the connection…",
-      running: percent() < 100 ? `${percent()}% of ${size()}` : "Storing…",
-      done: size(),
-      failed: "Not uploaded",
-    })[props.upload.status.is];
-  return (
-    <Chip
-      name={props.upload.name}
-      action={isPending() ? "Cancel" : "Remove"}
-      remove={props.remove}
-      hasFailed={props.upload.status.is === "failed"}
-      picture={
-        <Show
-          when={!isUnreadable() && props.upload.imageUrl}
-          fallback={<FileIcon name={props.upload.name} />}
-        >
-          {(url) => (
-            <img
-              src={url()}
-              alt=""
-              decoding="async"
-              class="size-full object-cover"
-              onError={() => setUnreadable(true)}
-            />
-          )}
-        </Show>
-      }
-    >
-      {detail()}
-      <Show when={isPending()}>
-        <span
-          role="progressbar"
-          aria-label={`Upload of ${sanitizeLine(props.upload.name)}`}
-          aria-valuenow={percent()}
-          class="absolute inset-x-0 bottom-0 h-1 bg-line"
-        >
-          <span class="block h-full bg-accent transition-[width]" style={{ width: `${percent()}%` }} />
-        </span>
-      </Show>
-    </Chip>
-  );
-}
-
-function Chip(props: {
-  name: string;
-  picture: JSX.Element;
-  action: "Cancel" | "Remove";
-  remove: () => void;
-  hasFailed?: boolean;
-  children: JSX.Element;
-}): JSX.Element {
-  return (
-    <li
-      ref={(chip) => queueMicrotask(() => chip.scrollIntoView({ block: "nearest", inline: "nearest" }))}
-      class={`relative flex w-60 max-w-full flex-none items-center gap-2 overflow-hidden rounded-xl border p-1.5 pr-0.5 ${props.hasFailed ? "border-bad bg-bad-soft" : "border-line bg-shade"}`}
-    >
-      <span class="flex size-11 flex-none items-center justify-center overflow-hidden rounded-lg bg-hover text-muted">
-        {props.picture}
-      </span>
-      <span class="min-w-0 flex-1">
-        <span class="remote block truncate text-sm font-medium" title={sanitizeLine(props.name)}>
-          {sanitizeLine(props.name)}
-        </span>
-        <span class={`block truncate text-xs ${props.hasFailed ? "text-bad" : "text-muted"}`}>
-          {props.children}
-        </span>
-      </span>
-      <button
-        class="tool"
-        aria-label={`${props.action} ${sanitizeLine(props.name)}`}
-        title={props.action}
-        onClick={() => props.remove()}
-      >
-        <Close class="size-4" />
-      </button>
-    </li>
   );
 }
