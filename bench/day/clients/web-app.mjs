@@ -22,6 +22,7 @@ const WAIT_MS = { sign_in: 25_000, answer: 8000, behind_count: 30_000 };
 export class WebApp extends Client {
   list_at = Infinity;
   counted_at = 0;
+  has_saved_list = false;
 
   /** @param {import("./client.mjs").ClientOptions} options */
   constructor(options) {
@@ -36,6 +37,7 @@ export class WebApp extends Client {
 
   /** @param {boolean} is_resumed */
   on_session(is_resumed) {
+    this.has_saved_list = false;
     const now = performance.now();
     const list_within_ms = LIST_WITHIN_MS[this.lacks_rooms ? "partial" : "whole"];
     this.list_at = is_resumed ? now + this.random.next() * list_within_ms : Infinity;
@@ -74,6 +76,29 @@ export class WebApp extends Client {
     const written = super.write(text, more);
     if (this.phase === "up") this.send({ type: "typing", room: this.shown.name, on: false });
     return written;
+  }
+
+  react() {
+    this.show_toolbar();
+    return super.react();
+  }
+
+  /** @param {string} text */
+  edit(text) {
+    this.show_toolbar();
+    return super.edit(text);
+  }
+
+  delete() {
+    this.show_toolbar();
+    return super.delete();
+  }
+
+  /** A message's toolbar shows whether the message is saved. */
+  show_toolbar() {
+    if (this.has_saved_list || this.phase !== "up") return;
+    this.has_saved_list = true;
+    this.ask({ type: "saved" });
   }
 
   ask_what_is_due(now) {
