@@ -4,6 +4,7 @@ import { say } from "./support/browser.mjs";
 import { article, composer } from "./support/stack.mjs";
 import { empty_team, room_link, TOUCH_PHONE } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
+import { tap } from "./support/touch.mjs";
 
 async function long_room(browser, on_end, device) {
   const team = await empty_team(browser, on_end);
@@ -76,7 +77,7 @@ test("on a phone, Back from a search result returns to the results, and then to 
   const results = page.getByRole("group", { name: "Results" });
   await expect(results.getByRole("status")).toContainText("Left out: staging");
   await assert_accessible(page, "a search with an exclusion");
-  await step(page, () => results.getByRole("button").tap());
+  await step(page, () => tap(results.getByRole("button")));
   await expect(article(page, "on production")).toBeInViewport();
 
   await page.goBack();

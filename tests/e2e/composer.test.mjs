@@ -7,6 +7,7 @@ import { join_as, join_in, message_rows, messages, say, show_all } from "./suppo
 import { is, message_action, WHILE_TOASTS_LAST } from "./support/page-checks.mjs";
 import { article, composer, stage } from "./support/stack.mjs";
 import { expect, test } from "./support/test.mjs";
+import { tap } from "./support/touch.mjs";
 
 let on;
 
@@ -176,7 +177,7 @@ test("Enter on an on-screen keyboard begins a line, and buttons are large enough
     isMobile: true,
   });
   const box = composer(page);
-  await box.tap();
+  await tap(box);
   await box.pressSequentially("one");
   // On-screen keyboards send key events with an empty `KeyboardEvent.code`. Enter on such a keyboard begins a new line.
   const cdp = await page.context().newCDPSession(page);
@@ -185,10 +186,10 @@ test("Enter on an on-screen keyboard begins a line, and buttons are large enough
   await box.pressSequentially("two");
   await expect(box).toHaveValue("one\ntwo");
   await expect(box).toHaveAttribute("enterkeyhint", "enter");
-  await page.getByRole("button", { name: "Send" }).tap();
+  await tap(page.getByRole("button", { name: "Send" }));
   const row = article(page, "one").and(page.locator('[data-status="sent"]'));
   await row.waitFor();
-  await row.tap();
+  await tap(row);
   const bar = row.getByRole("toolbar");
   await bar.waitFor();
   for (const button of [...(await bar.getByRole("button").all()), page.getByRole("button", { name: "Send" })]) {

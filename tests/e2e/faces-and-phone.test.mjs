@@ -9,6 +9,7 @@ import { in_settings } from "./support/page-checks.mjs";
 import { article, composer } from "./support/stack.mjs";
 import { empty_team, room_link, show_rooms, TOUCH_PHONE } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
+import { tap } from "./support/touch.mjs";
 
 test("a picture reaches the others, who fetch it once, a click on the author shows the card, and a status gets an end", async ({ browser, on_end }) => {
   const team = await empty_team(browser, on_end);
@@ -66,14 +67,14 @@ test("on a phone, Back closes what covers the room, and Return breaks the line",
   await maya.send("looking", { reply_to: (await maya.send("Why does checkout fail?")).id });
   const page = await team.sign_in("maya", TOUCH_PHONE, `${team.url}#lobby`);
   await show_rooms(page);
-  await room_link(page, "incident").tap();
+  await tap(room_link(page, "incident"));
   await page.waitForURL(/#incident$/);
   const thread = page.getByRole("complementary", { name: "Thread" });
   for (const [button, cover] of [
     ["1 reply", thread],
     ["Show rooms", room_link(page, "lobby")],
   ]) {
-    await page.getByRole("button", { name: button }).tap();
+    await tap(page.getByRole("button", { name: button }));
     await cover.waitFor();
     await page.goBack();
     await cover.waitFor({ state: "hidden" });
@@ -84,8 +85,8 @@ test("on a phone, Back closes what covers the room, and Return breaks the line",
   await expect(composer(page)).toHaveValue("one\ntwo");
 
   // A cover that the user has closed costs no further step back.
-  await page.getByRole("button", { name: "1 reply" }).tap();
-  await thread.getByRole("button", { name: "Close thread" }).tap();
+  await tap(page.getByRole("button", { name: "1 reply" }));
+  await tap(thread.getByRole("button", { name: "Close thread" }));
   await page.evaluate(() => history.back());
   await page.getByRole("heading", { name: "lobby" }).waitFor();
 });

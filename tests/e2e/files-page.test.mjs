@@ -11,6 +11,7 @@ import { choose, CLIP, drop, LATITUDE, paste, photo, png } from "./support/sampl
 import { article, composer } from "./support/stack.mjs";
 import { TOUCH_PHONE } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
+import { tap } from "./support/touch.mjs";
 
 const MIB = 1 << 20;
 const DAY_MS = 86_400_000;
@@ -365,18 +366,18 @@ test("a message that has waited in the outbox for a week uploads its file again,
 test("on a phone, files fit the screen and meet the accessibility rules, in light and dark", async ({ browser }) => {
   const lea = await user(browser, "lea", TOUCH_PHONE);
   await choose(lea, { "wide.png": png(2000, 400), "tall.png": png(300, 900), "a.txt": "one\ntwo", "clip.webm": CLIP });
-  await lea.getByRole("button", { name: "Send" }).tap();
+  await tap(lea.getByRole("button", { name: "Send" }));
   await sent(lea).getByText("two").waitFor();
   await choose(lea, { "no.png": "no image" });
   await lea.getByText("It is sent as a plain file").waitFor();
   await assert_accessible(lea, "files in a room");
   const { x, width } = await lea.locator("video").boundingBox();
   assert.ok(x + width <= TOUCH_PHONE.viewport.width);
-  await preview(lea, "wide.png").tap();
-  await lea.getByRole("button", { name: "Next image" }).tap();
+  await tap(preview(lea, "wide.png"));
+  await tap(lea.getByRole("button", { name: "Next image" }));
   await is_loaded(lea.getByRole("dialog").getByRole("img", { name: "tall.png" }));
   await assert_accessible(lea, "the image viewer");
-  await lea.getByRole("dialog").getByRole("button", { name: "Close" }).tap();
+  await tap(lea.getByRole("dialog").getByRole("button", { name: "Close" }));
   await room_menu(lea, "Files");
   await lea.getByRole("complementary", { name: "Files" }).getByText("clip.webm").waitFor();
   await assert_accessible(lea, "the list of files");

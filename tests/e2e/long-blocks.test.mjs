@@ -6,6 +6,7 @@ import { join_as } from "./support/browser.mjs";
 import { scripted } from "./support/scripted-server.mjs";
 import { TOUCH_PHONE } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
+import { tap } from "./support/touch.mjs";
 
 const WIDE_TABLE = `${"| a_long_header ".repeat(6)}\n${"|--:".repeat(6)}\n${"| 1 ".repeat(6)}`;
 
@@ -32,7 +33,7 @@ test("on a phone, a wide table scrolls inside its message, and a block of more t
   const long = page.locator(".message-text").nth(1);
   await expect(short.getByRole("button", { name: "Show all" })).toHaveCount(0);
   await expect.poll(() => height(long)).toBeLessThan(await height(short));
-  await long.getByRole("button", { name: "Show all 16 lines" }).tap();
+  await tap(long.getByRole("button", { name: "Show all 16 lines" }));
   await expect.poll(() => height(long)).toBeGreaterThan(await height(short));
   await page.keyboard.press("Tab");
   await long.getByRole("button", { name: "Show less" }).press("Enter");

@@ -7,6 +7,7 @@ import { until } from "./support/programs.mjs";
 import { push_service } from "./support/push-service.mjs";
 import { DESKTOP, empty_team, TOUCH_PHONE } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
+import { tap } from "./support/touch.mjs";
 
 async function page_ann(bob, text) {
   const { id } = await bob.send(`@ann ${text}`);
@@ -67,13 +68,13 @@ test("in a signed-out browser, the link of a page needs one tap, and opening it 
   await acknowledge_button(page).waitFor();
   assert.deepEqual(await states(bob), ["open"]);
 
-  await acknowledge_button(page).tap();
+  await tap(acknowledge_button(page));
   await page.getByText("You have acknowledged 1 page.").waitFor();
   assert.deepEqual(await states(bob), ["acknowledged"]);
   await expect(page.getByText("the shop is down")).toHaveCount(0);
 
   await page.goto(link.replace("&ack=", "&ack=x"));
-  await acknowledge_button(page).tap();
+  await tap(acknowledge_button(page));
   await page.getByText("Not acknowledged.").waitFor();
   await expect(acknowledge_button(page), "another tap would not help").toHaveCount(0);
 });

@@ -7,6 +7,7 @@ import { until } from "./support/programs.mjs";
 import { article, composer } from "./support/stack.mjs";
 import { empty_team, PASSWORD, room_link, TOUCH_PHONE } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
+import { tap } from "./support/touch.mjs";
 
 test("a room is renamed, shared with an external member, and archived", async ({ browser, on_end }) => {
   const team = await empty_team(browser, on_end);
@@ -49,9 +50,9 @@ test("a room is renamed, shared with an external member, and archived", async ({
   await cleo.getByText("You can read it, but not write").waitFor();
   await article(olga, "my phone number").hover();
   await olga.getByRole("button", { name: "More actions" }).waitFor();
-  await article(cleo, "my phone number").tap();
+  await tap(article(cleo, "my phone number"));
   await message_action(cleo, "Delete", "tap");
-  await cleo.getByRole("button", { name: "Delete permanently" }).tap();
+  await tap(cleo.getByRole("button", { name: "Delete permanently" }));
   await until("the web app sends the deletion", () => sent.includes('"type":"delete"'));
   await olga.getByRole("button", { name: "Unarchive" }).click();
   await olga.getByRole("button", { name: /^Unarchive \w/ }).click();

@@ -15,6 +15,7 @@ import { each_security_view } from "./support/second-factor.mjs";
 import { article, composer } from "./support/stack.mjs";
 import { DESKTOP, each_team_view, empty_team, room_link, show_rooms, team_at_work, TOUCH_PHONE } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
+import { tap } from "./support/touch.mjs";
 import { each_welcome_view, new_team } from "./support/welcome.mjs";
 
 const TAKES_PICTURES = process.env.CHAT_E2E_PICTURES === "1";
@@ -187,7 +188,7 @@ test("the name page, a room and what opens over it", async ({ browser, on_end })
     await kim.keyboard.press("Escape");
     await expect(button).toBeFocused();
   }
-  await article(kim, "Next:").locator("p").first().tap();
+  await tap(article(kim, "Next:").locator("p").first());
   await kim.getByRole("toolbar").waitFor();
   await check(kim, "touched actions", PHONES);
   await kim.setViewportSize(SIZES.small);

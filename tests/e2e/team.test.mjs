@@ -8,6 +8,7 @@ import { complaints, in_settings, room_menu } from "./support/page-checks.mjs";
 import { article, composer } from "./support/stack.mjs";
 import { DESKTOP, empty_team, room_link, show_rooms, team_at_work, TOUCH_PHONE } from "./support/team.mjs";
 import { expect, test } from "./support/test.mjs";
+import { tap } from "./support/touch.mjs";
 
 const heading = (page, name) => page.getByRole("heading", { name, level: 1 }).waitFor();
 const in_room = (page, text) => page.getByRole("log").locator("article", { has: page.locator(".message-text", { hasText: text }) });
@@ -43,7 +44,7 @@ test("a room opens at its first unread message, and all devices agree on what is
 
   await message_menu(laptop, "news 79.", "Mark as unread");
   for (const page of [laptop, phone]) await room_link(page, "dev").getByTitle("1 mention of you, 3 unread").waitFor();
-  await phone.getByRole("button", { name: "Mark all read" }).tap();
+  await tap(phone.getByRole("button", { name: "Mark all read" }));
   await room_link(laptop, /^dev$/).waitFor();
 
   await room_menu(laptop, "Leave room");
@@ -150,11 +151,9 @@ test("picking people finds their conversation again, and the switcher finds who 
   const team = await team_at_work(browser, on_end);
   const maya = await team.sign_in("maya", TOUCH_PHONE);
   await show_rooms(maya);
-  await maya.getByRole("button", { name: "New direct message" }).tap();
-  // The second row moves under the finger, so two taps at once would be a double tap, whose second half is ignored.
-  await maya.getByRole("option", { name: "lena" }).tap();
-  await maya.getByRole("option", { name: "ivo" }).click();
-  await maya.getByRole("button", { name: "Open conversation" }).tap();
+  await tap(maya.getByRole("button", { name: "New direct message" }));
+  for (const name of ["lena", "ivo"]) await tap(maya.getByRole("option", { name }));
+  await tap(maya.getByRole("button", { name: "Open conversation" }));
   await heading(maya, "ivo, lena");
   await in_room(maya, "write the report").waitFor();
 
