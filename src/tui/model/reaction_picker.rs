@@ -22,6 +22,6 @@ pub struct ReactionOption {
     /// Whether the signed-in user has reacted with this emoji. If the user chooses the emoji again, the reaction is
     /// removed.
     pub mine: bool,
-    /// What choosing the emoji does besides reacting, such as pinning the message.
+    /// The effect of the emoji besides the reaction, such as pinning the message.
     pub effect: Option<&'static str>,
 }

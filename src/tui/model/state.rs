@@ -70,7 +70,7 @@ pub struct State {
     pub(crate) now: Ts,
     /// The time zone in which the client shows times.
     pub(crate) zone: TimeZone,
-    /// What the handlers of the current event want the runtime to do, in order. `update` returns and clears it.
+    /// The effects that the handlers of the current event have asked for, in order. `update` returns and clears them.
     pub(crate) effects: Vec<Effect>,
     pub(crate) requests: asking::Requests,
     pub(crate) connection: connection::Connection,

@@ -1,4 +1,4 @@
-//! What one key press leaves for the next one, and the text fields outside of rooms.
+//! The state that one key press leaves for the next one, and the text fields outside of rooms.
 
 use chat_protocol::Ts;
 

@@ -1,4 +1,4 @@
-//! What the client keeps while the user signs in.
+//! The state of a sign-in that is in progress.
 
 use chat_protocol::UserName;
 use chat_protocol::accounts::TicketCode;
