@@ -325,3 +325,33 @@ test("a reader stays at the end if the layout changes before a busy tab hears of
   page.list.onScroll();
   expect(page.following).toBe(true);
 });
+
+describe("a scroll that the browser has not reported yet", () => {
+  test("is not undone by a message that arrives meanwhile", () => {
+    const page = new FakeDocument(range(1, 100));
+    vi.advanceTimersByTime(1000);
+    page.top -= 400;
+    const first = page.firstInView();
+    const top = page.topOfMessage(first);
+
+    page.timeline = page.timeline.inserted([fromWire(wireMessage(101))]);
+    page.list.update();
+    page.list.onScroll();
+
+    expect(page.following).toBe(false);
+    expect(page.topOfMessage(first)).toBe(top);
+  });
+
+  test("does not cancel a jump to the end", () => {
+    const page = new FakeDocument(range(1, 100));
+    page.scroll(-400);
+    vi.advanceTimersByTime(1000);
+    page.top -= 100;
+
+    page.following = true;
+    page.list.update();
+
+    expect(page.following).toBe(true);
+    expect(page.top).toBe(Math.round(page.height()) - VIEW_PX);
+  });
+});

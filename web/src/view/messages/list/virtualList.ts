@@ -57,6 +57,8 @@ export function createVirtualList(source: ListSource): VirtualList {
   let viewHeight = 0;
   let lastScrolledAt = -Infinity;
   let ownScroll = { top: NaN, at: 0 };
+  /** The position that the list has last set or heard of. */
+  let known = { top: 0, following: true };
   let lastDraw: { timeline: Timeline; first: number; end: number } | null = null;
   let scrollEndTimer: ReturnType<typeof setTimeout> | undefined;
   let frame = 0;
@@ -222,12 +224,35 @@ export function createVirtualList(source: ListSource): VirtualList {
         draw(timeline);
         setTop(view?.scrollHeight ?? 0);
       }
+      notePosition();
       updateFirstVisible();
       source.onRendered(shown());
     });
     isSyncing = false;
     loadAhead();
     if (isUpdatePending && frame === 0) update();
+  };
+
+  const notePosition = (): void => {
+    known = { top: view?.scrollTop ?? 0, following: source.following() };
+  };
+
+  /**
+   * Renders without undoing the reader's last movement. Browsers report a scroll only with the next frame, and a change
+   * of the state can come before it.
+   */
+  const syncAfterScroll = (): void => {
+    if (untrack(hasUnreportedScroll)) onScroll();
+    sync();
+  };
+
+  const hasUnreportedScroll = (): boolean => {
+    if (!view || viewHeight === 0 || view.clientHeight === 0) return false;
+    // A jump, such as the one to the newest message, wins over the reader's movement.
+    if (source.following() !== known.following) return false;
+    // If the content has shrunk, the browser itself has moved the view to the end.
+    const isAtEnd = view.scrollHeight - view.scrollTop - view.clientHeight <= 1;
+    return view.scrollTop !== known.top && !isAtEnd;
   };
 
   const updateFirstVisible = (): void => {
@@ -254,7 +279,7 @@ export function createVirtualList(source: ListSource): VirtualList {
       isUpdatePending = true;
       return;
     }
-    sync();
+    syncAfterScroll();
     const next = () => {
       cancelAnimationFrame(frame);
       clearTimeout(frameTimer);
@@ -275,12 +300,13 @@ export function createVirtualList(source: ListSource): VirtualList {
     if (isOwnScroll) return;
     lastScrolledAt = performance.now();
     clearTimeout(scrollEndTimer);
-    scrollEndTimer = setTimeout(() => !source.following() && sync(), SCROLL_IDLE_MS + 10);
+    scrollEndTimer = setTimeout(() => !source.following() && syncAfterScroll(), SCROLL_IDLE_MS + 10);
     // Updates the anchor first, because `setFollowing` can render the list, and rendering scrolls back to the anchor.
     const position = top - contentTop() - shift;
     anchor = anchorAt(position);
     // Until the resize is reported, `viewHeight` is the height from before a bar appeared.
     const following = view.scrollHeight - top - Math.max(view.clientHeight, viewHeight) <= END_SLACK_PX;
+    known = { top, following };
     if (following !== source.following()) source.setFollowing(following);
     const current = { top: position, height: viewHeight };
     if (!coversViewport(renderedRange, heights, current)) sync();
