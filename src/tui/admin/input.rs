@@ -172,6 +172,8 @@ fn scroll(state: &mut State, by: isize) {
 fn go_back(state: &mut State) {
     let Some(panel) = shown(state) else { return };
     panel.awaited = None;
+    // The screen below was not kept current while it was covered.
+    panel.freshness.is_stale = true;
     panel.problem = None;
     if panel.screens.pop().is_none() || (panel.list.is_none() && panel.screens.is_empty()) {
         state.panel = None;
@@ -190,9 +192,11 @@ pub(super) fn activate(state: &mut State) {
     match panel.entries().get(panel.selected()).copied() {
         Some(Entry::Row(row)) => match panel.list.zip(row.id.clone()) {
             Some((list, id)) => open_row(state, list, id),
-            None => panel.push(Content::Details(
-                panel.table.details("Details", row.clone()),
-            )),
+            None => {
+                let details = panel.table.details("Details", row.clone());
+                panel.open_row = None;
+                panel.push(Content::Details(details));
+            }
         },
         Some(Entry::Filters) => {
             let fields = panel.table.filters.clone();

@@ -1,7 +1,9 @@
 //! `/admin`: the node's lists with their actions. This file has the requests, `input` the keys, and `layout` the screen.
+//! `reloading` keeps the screen current.
 
 pub(crate) mod input;
 pub(crate) mod layout;
+pub(crate) mod reloading;
 
 use chat_protocol::admin::{Action, ChangeReport, ClientZone, FormValues, ListName, Table};
 use chat_protocol::fact::Rank;
@@ -186,7 +188,7 @@ fn open_row(state: &mut State, list: ListName, row: String) {
     let id = state.requests.next_id();
     let request = request::AdminItem {
         list,
-        id: row,
+        id: row.clone(),
         zone: Some(zone(state)),
     };
     let sent = state
@@ -194,6 +196,7 @@ fn open_row(state: &mut State, list: ListName, row: String) {
         .on_failure(move |state, failure| failed(state, id, failure.why))
         .then(move |state, item| {
             if let Some(panel) = waiting(state, id) {
+                panel.open_row = Some(row);
                 panel.push(Content::Details(item));
             }
         });
@@ -209,7 +212,13 @@ fn send_change(state: &mut State, change: FormValues, confirm: bool) {
     };
     let sent = state
         .ask_node(request)
-        .on_failure(move |state, failure| failed(state, id, failure.why))
+        .on_failure(move |state, failure| {
+            let is_awaited = shown(state).is_some_and(|panel| panel.awaited == Some(id));
+            if is_awaited && !failure.is_passing() {
+                reloading::reload_row(state);
+            }
+            failed(state, id, failure.why)
+        })
         .then(move |state, mut report| {
             let Some(panel) = waiting(state, id) else {
                 return show_in_room(state, report);

@@ -1,18 +1,23 @@
 //! The panel that lists the user's mentions and replies, saved or lost messages, or the pins or files of the shown room.
 
+use std::collections::HashMap;
+
+use chat_client::Priority;
 use chat_protocol::requests::{Page, Paginated};
-use chat_protocol::server::{Message, MessageUpdate};
+use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Ts, request};
 use ratatui::layout::Position;
 
 use crate::files::{opening, reading};
 use crate::input::keys::{Action, ListAction, MessageAction};
 use crate::layout;
+use crate::model::live_list::{Freshness, ListChange};
 use crate::model::message_list::{ListKind, MessageList};
 use crate::model::outcome::Outcome;
 use crate::model::panel::{Panel, PanelInput};
 use crate::model::picker::Picker;
 use crate::model::state::State;
+use crate::model::state::asking::{Failure, Keepable, Topic};
 use crate::model::state::intent::Removal;
 use crate::model::timeline::position_of;
 use crate::people::notify;
@@ -23,6 +28,25 @@ use crate::rows::scrolling::position_at;
 use crate::text::file_lines;
 use crate::threads::pane;
 use crate::writing::pins;
+
+/// One or more pages of a list, as the node has sent them.
+#[derive(Clone, Default)]
+struct ListPage {
+    messages: Vec<Message>,
+    unread: Vec<MessageId>,
+    reminders: HashMap<MessageId, Ts>,
+    is_incomplete: bool,
+    next: Option<Ts>,
+}
+
+/// What the client asks the node for.
+#[derive(Clone)]
+struct PageRequest {
+    kind: ListKind,
+    before: Option<Ts>,
+    /// Whether the list is loaded again, so that the user is not waiting for it.
+    is_reload: bool,
+}
 
 pub fn open_mentions(state: &mut State) -> Outcome {
     open(state, ListKind::Mentions)
@@ -67,6 +91,7 @@ fn open(state: &mut State, kind: ListKind) -> Outcome {
         is_copy: copy.is_some(),
         is_incomplete: false,
         failure: None,
+        freshness: Freshness::default(),
     };
     list.list.set_items(copy.unwrap_or_default());
     state.panel = Some(Panel::Messages(Box::new(list)));
@@ -112,9 +137,74 @@ pub fn refresh_copied(state: &mut State) {
     }
 }
 
+/// Asks for the page that continues the list.
 fn request(state: &mut State, kind: ListKind, before: Option<Ts>) -> Outcome {
-    let page = (kind.clone(), before);
-    match kind {
+    let asked = PageRequest {
+        kind: kind.clone(),
+        before,
+        is_reload: false,
+    };
+    request_page(state, asked, move |state, page| match page {
+        Ok(page) => {
+            if let Some(list) = waiting(state, &kind, before) {
+                list.is_loading = false;
+                let messages = page.note_in(list);
+                list.list.found.extend(messages);
+                move_by(state, 0);
+            }
+        }
+        Err(failure) => {
+            let copy = copied(state, &kind).filter(|_| failure.is_passing() && before.is_none());
+            match (copy, waiting(state, &kind, before)) {
+                (Some(messages), Some(list)) => {
+                    list.list.set_items(messages);
+                    list.is_loading = false;
+                    list.is_copy = true;
+                }
+                _ => failed(state, &kind, before, failure.why),
+            }
+        }
+    })
+}
+
+/// Loads the open list again, as far as the user has scrolled. The old entries stay until then.
+pub(crate) fn reload(state: &mut State, kind: ListKind) {
+    reload_after(state, kind, ListPage::default());
+}
+
+fn reload_after(state: &mut State, kind: ListKind, mut all: ListPage) {
+    let asked = PageRequest {
+        kind: kind.clone(),
+        before: all.next,
+        is_reload: true,
+    };
+    let _ = request_page(state, asked, move |state, page| {
+        let in_sight = layout::visible_results(state.window.size);
+        let (Ok(page), Some(list)) = (page, shown(state).filter(|list| list.kind == kind)) else {
+            return;
+        };
+        all.extend(page);
+        if all.next.is_some() && all.messages.len() <= list.list.at + in_sight {
+            return reload_after(state, kind, all);
+        }
+        list.unread.clear();
+        list.reminders.clear();
+        list.is_incomplete = false;
+        list.is_loading = false;
+        list.failure = None;
+        let messages = all.note_in(list);
+        list.list
+            .replace_items(messages, |message| message.id.clone());
+    });
+}
+
+fn request_page(
+    state: &mut State,
+    asked: PageRequest,
+    handle: impl FnOnce(&mut State, Result<ListPage, Failure>) + Keepable,
+) -> Outcome {
+    let before = asked.before;
+    match asked.kind.clone() {
         ListKind::Mentions => {
             let (words, ignore) = notify::for_counting(state);
             let request = request::Mentions {
@@ -122,32 +212,33 @@ fn request(state: &mut State, kind: ListKind, before: Option<Ts>) -> Outcome {
                 words,
                 ignore,
             };
-            load(state, page, request, |list, answer| {
-                list.unread.extend(answer.unread);
-                answer.messages
+            load(state, &asked, request, handle, |answer| ListPage {
+                unread: answer.unread,
+                ..ListPage::of(answer.messages)
             })
         }
-        ListKind::Saved => load(state, page, request::Saved { before }, |list, answer| {
-            let entries = answer.entries.iter();
-            let reminders =
-                entries.filter_map(|entry| Some((entry.message.id.clone(), entry.remind_at?)));
-            list.reminders.extend(reminders);
-            answer
-                .entries
-                .into_iter()
-                .map(|entry| entry.message)
-                .collect()
+        ListKind::Saved => load(state, &asked, request::Saved { before }, handle, |answer| {
+            let mut page = ListPage::default();
+            for entry in answer.entries {
+                let reminder = entry.remind_at.map(|at| (entry.message.id.clone(), at));
+                page.reminders.extend(reminder);
+                page.messages.push(entry.message);
+            }
+            page
         }),
         ListKind::Files(room) => {
             let request = request::RoomFiles { room, before };
-            load(state, page, request, |list, answer| {
-                list.is_incomplete |= !answer.indexed;
-                answer.messages
+            load(state, &asked, request, handle, |answer| ListPage {
+                is_incomplete: !answer.indexed,
+                ..ListPage::of(answer.messages)
             })
         }
-        ListKind::Pins(room) => load(state, page, request::Pins { room, before }, |_, answer| {
-            answer.messages
-        }),
+        ListKind::Pins(room) => {
+            let request = request::Pins { room, before };
+            load(state, &asked, request, handle, |answer| {
+                ListPage::of(answer.messages)
+            })
+        }
         ListKind::Lost => Ok(()),
     }
 }
@@ -160,40 +251,59 @@ fn failed(state: &mut State, kind: &ListKind, before: Option<Ts>, why: String) {
     }
 }
 
-/// Asks for a page. `messages_of` returns its messages, and notes the rest of it in the list.
+/// Sends a request, and passes its answer through `page_of` to `handle`.
 fn load<R: Paginated<Answer: Page<Position = Ts> + 'static>>(
     state: &mut State,
-    (kind, before): (ListKind, Option<Ts>),
+    asked: &PageRequest,
     request: R,
-    messages_of: fn(&mut MessageList, R::Answer) -> Vec<Message>,
+    handle: impl FnOnce(&mut State, Result<ListPage, Failure>) + Keepable,
+    page_of: fn(R::Answer) -> ListPage,
 ) -> Outcome {
-    let same = kind.clone();
-    let asking = state.ask_node(request).on_failure(move |state, failure| {
-        let copy = copied(state, &same).filter(|_| failure.is_passing() && before.is_none());
-        match (copy, waiting(state, &same, before)) {
-            (Some(messages), Some(list)) => {
-                list.list.set_items(messages);
-                list.is_loading = false;
-                list.is_copy = true;
-            }
-            _ => failed(state, &same, before, failure.why),
-        }
-    });
-    asking.then(move |state, page| {
-        if let Some(list) = waiting(state, &kind, before) {
-            // A node whose pages do not advance must not keep the client asking.
-            list.next = page
-                .next()
-                .filter(|next| before.is_none_or(|before| *next < before));
-            let messages = messages_of(list, page);
-            list.list.found.extend(messages);
-            list.is_loading = false;
-            move_by(state, 0);
-        }
+    let before = asked.before;
+    let mut asking = state.ask_node(request);
+    if asked.is_reload {
+        asking = asking.about(Topic::LiveList).queued(Some(Priority::Normal));
+    }
+    let fail = handle.clone();
+    let asking = asking.on_failure(move |state, failure| fail(state, Err(failure)));
+    asking.then(move |state, answer| {
+        // A node whose pages do not advance must not keep the client asking.
+        let next = answer
+            .next()
+            .filter(|next| before.is_none_or(|before| *next < before));
+        let page = page_of(answer);
+        handle(state, Ok(ListPage { next, ..page }))
     })
 }
 
-fn shown(state: &mut State) -> Option<&mut MessageList> {
+impl ListPage {
+    fn of(messages: Vec<Message>) -> ListPage {
+        ListPage {
+            messages,
+            ..ListPage::default()
+        }
+    }
+
+    fn extend(&mut self, older: ListPage) {
+        self.messages.extend(older.messages);
+        self.unread.extend(older.unread);
+        self.reminders.extend(older.reminders);
+        self.is_incomplete |= older.is_incomplete;
+        self.next = older.next;
+    }
+
+    /// Adds all but the messages to the list, and returns the messages.
+    fn note_in(self, list: &mut MessageList) -> Vec<Message> {
+        list.unread.extend(self.unread);
+        list.reminders.extend(self.reminders);
+        list.is_incomplete |= self.is_incomplete;
+        list.next = self.next;
+        self.messages
+    }
+}
+
+/// Returns the open list, also if a viewer covers it.
+pub(crate) fn shown(state: &mut State) -> Option<&mut MessageList> {
     match state.panel.as_mut()? {
         Panel::Messages(list) => Some(list),
         Panel::Image(viewer) => viewer.list.as_deref_mut(),
@@ -219,22 +329,44 @@ fn waiting<'a>(
     shown(state).filter(|list| list.is_loading && list.kind == *kind && list.next == before)
 }
 
-/// Applies an edit or a deletion, and removes a message that has lost its pin or its files.
-pub fn message_changed(state: &mut State, update: &MessageUpdate) {
-    reading::message_changed(state, update);
+/// Applies a change, and removes a message that has lost its pin or its files.
+pub(crate) fn apply_change(state: &mut State, change: ListChange<'_>) {
+    let is_reloading = state.is_asking(Topic::LiveList);
     let Some(list) = shown(state) else { return };
-    list.list.found.retain_mut(|message| {
-        if message.id == update.id {
-            message.apply(update);
-        }
-        let belongs = match list.kind {
-            ListKind::Mentions | ListKind::Saved | ListKind::Lost => true,
-            ListKind::Pins(_) => pins::is_pinned(message),
-            ListKind::Files(_) => !file_lines::files_of(message).is_empty(),
-        };
-        belongs && !message.deleted
+    let is_listed = |id: &MessageId| list.list.found.iter().any(|message| message.id == *id);
+    let is_newly_pinned = matches!(
+        (&list.kind, change),
+        (ListKind::Pins(room), ListChange::Updated(update))
+            if update.room == room.to_string() && pins::has_pin(update) && !is_listed(&update.id)
+    );
+    list.freshness.is_stale |=
+        is_newly_pinned || change.outdates(list.is_loading || is_reloading, is_listed);
+    list.list.retain(|message| {
+        change.apply(message)
+            && match list.kind {
+                ListKind::Mentions | ListKind::Saved | ListKind::Lost => true,
+                ListKind::Pins(_) => pins::is_pinned(message),
+                ListKind::Files(_) => !file_lines::files_of(message).is_empty(),
+            }
     });
     move_by(state, 0);
+}
+
+/// Notes a new message, which may belong in the open list.
+pub(crate) fn message_arrived(state: &mut State, message: &Message) {
+    let is_mention = match shown(state) {
+        Some(_) => state.is_addressed_by(message, true),
+        None => return,
+    };
+    if let Some(list) = shown(state) {
+        list.freshness.is_stale |= match &list.kind {
+            ListKind::Mentions => is_mention,
+            ListKind::Files(room) => {
+                message.room == room.to_string() && !file_lines::files_of(message).is_empty()
+            }
+            ListKind::Pins(_) | ListKind::Saved | ListKind::Lost => false,
+        };
+    }
 }
 
 pub fn handle(state: &mut State, input: PanelInput<'_>) {
@@ -307,7 +439,7 @@ fn click(state: &mut State, at: Position) {
 
 fn show_text(state: &mut State) {
     if let Some(message) = shown(state).and_then(|list| list.list.chosen().cloned()) {
-        opening::show_text(state, message.from, &message.text.unwrap_or_default());
+        opening::show_message(state, message);
     }
 }
 

@@ -5,15 +5,17 @@ use std::collections::HashSet;
 
 use chat_protocol::dates::in_microseconds;
 use chat_protocol::error::ErrorCode;
-use chat_protocol::{Ts, answer, request};
+use chat_protocol::server::Message;
+use chat_protocol::{MessageId, Ts, answer, request};
 use crossterm::event::KeyEvent;
 use ratatui::layout::Position;
 
 use crate::input::keys::Action;
 use crate::layout;
+use crate::model::live_list::{Freshness, ListChange};
 use crate::model::picker::PickerAction;
 use crate::model::search::Phase;
-use crate::model::state::asking::Failure;
+use crate::model::state::asking::{Failure, Topic};
 use crate::model::state::{Overlay, State};
 use crate::rooms::links;
 use crate::rows::list_rows::{search_layout, visible_search_results};
@@ -126,6 +128,7 @@ fn start_search(state: &mut State) {
     search.more = false;
     search.partial = false;
     search.phase = Phase::Idle;
+    search.freshness = Freshness::default();
     if search.query.is_empty() {
         return;
     }
@@ -143,18 +146,63 @@ fn request_page(state: &mut State, before: Option<Ts>) {
     }
     search.phase = Phase::Asked;
     let serial = search.request_id;
-    let query = in_microseconds(&search.query, &state.zone, state.now);
-    let request = request::Find {
-        query,
-        room: None,
-        before,
-        limit: Some(PAGE_SIZE),
-        exclude: Some(true),
-    };
+    let request = find(state, before);
     let asking = state
         .ask_node(request)
         .on_failure(move |state, failure| failed(state, serial, &failure));
     let _ = asking.then(move |state, found| apply_results(state, serial, found));
+}
+
+fn find(state: &State, before: Option<Ts>) -> request::Find {
+    request::Find {
+        query: in_microseconds(&state.search.query, &state.zone, state.now),
+        room: None,
+        before,
+        limit: Some(PAGE_SIZE),
+        exclude: Some(true),
+    }
+}
+
+/// Applies a change to the results, also while the search is closed.
+pub(crate) fn apply_change(state: &mut State, change: ListChange<'_>) {
+    let is_loading = state.search.phase == Phase::Asked || state.is_asking(Topic::LiveList);
+    let search = &mut state.search;
+    let is_listed = |id: &MessageId| search.list.found.iter().any(|message| message.id == *id);
+    search.freshness.is_stale |= change.outdates(is_loading, is_listed);
+    search.list.retain(|message| change.apply(message));
+}
+
+/// Searches again, as far as the user has scrolled. The old results stay until then.
+pub(crate) fn reload(state: &mut State) {
+    reload_after(state, Vec::new());
+}
+
+fn reload_after(state: &mut State, mut all: Vec<Message>) {
+    let serial = state.search.request_id;
+    let request = find(state, all.last().map(|oldest| oldest.ts));
+    let asking = state.ask_in_background(request).about(Topic::LiveList);
+    let _ = asking.quietly().then(move |state, page| {
+        if serial != state.search.request_id {
+            // The user has scrolled on, or searches for something else.
+            state.search.freshness.is_stale = true;
+            return;
+        }
+        let count = all.len();
+        for message in page.messages {
+            if message.text.is_some() && all.iter().all(|known| known.id != message.id) {
+                all.push(message);
+            }
+        }
+        let more = page.more && all.len() > count;
+        if more && all.len() <= state.search.list.at + visible_search_results(state) {
+            return reload_after(state, all);
+        }
+        let search = &mut state.search;
+        search.list.replace_items(all, |message| message.id.clone());
+        search.more = more;
+        search.partial = !page.indexed;
+        search.phase = Phase::Done;
+    });
 }
 
 /// Adds the node's results to the list, unless they answer an earlier request.

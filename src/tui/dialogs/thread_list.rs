@@ -1,10 +1,12 @@
 //! The panel that lists the threads that the user follows.
 
+use chat_markup::excerpt;
 use chat_protocol::requests::ThreadState;
-use chat_protocol::{Ts, request};
+use chat_protocol::{MessageId, Ts, request};
 
 use crate::input::keys::{Action, ListAction, MessageAction};
 use crate::layout;
+use crate::model::live_list::ListChange;
 use crate::model::outcome::Outcome;
 use crate::model::panel::{Panel, PanelInput, ThreadList};
 use crate::model::picker::PickerAction;
@@ -33,21 +35,45 @@ fn request(state: &mut State, before: Option<Ts>) -> Outcome {
         .then(move |state, page| apply_page(state, before, page.threads, page.next))
 }
 
-/// Keeps the open list current. The client calls this after each event.
-pub fn refresh(state: &mut State) {
-    let can_ask = state.has_node() && !state.is_asking(Topic::ThreadList);
-    let Some(threads) =
-        shown(state).filter(|threads| can_ask && threads.is_stale && !threads.is_loading)
-    else {
-        return;
+pub(crate) fn apply_change(state: &mut State, change: ListChange<'_>) {
+    let is_reloading = state.is_asking(Topic::LiveList);
+    let Some(threads) = shown(state) else { return };
+    let is_listed = |id: &MessageId| {
+        threads.list.found.iter().any(|thread| {
+            thread.id == *id || thread.newest_reply.iter().any(|reply| reply.id == *id)
+        })
     };
-    threads.is_stale = false;
+    threads.freshness.is_stale |= change.outdates(threads.is_loading || is_reloading, is_listed);
+    threads
+        .list
+        .retain(|thread| apply_to_thread(thread, change));
+}
+
+/// Changes the excerpts of a thread. Returns false if the whole thread is gone.
+pub(crate) fn apply_to_thread(thread: &mut ThreadState, change: ListChange<'_>) -> bool {
+    let is_removed = |id: &MessageId| change.removes(id, &thread.room, thread.last);
+    let is_root_removed = is_removed(&thread.id);
+    thread.newest_reply.take_if(|reply| is_removed(&reply.id));
+    if is_root_removed {
+        thread.text.clear();
+    }
+    match (change.edit(), &mut thread.newest_reply) {
+        (Some((id, text)), _) if *id == thread.id => thread.text = excerpt(text),
+        (Some((id, text)), Some(reply)) if *id == reply.id => reply.text = excerpt(text),
+        _ => {}
+    }
+    // The replies outlast a deleted first message.
+    !is_root_removed || matches!(change, ListChange::Updated(_) | ListChange::Gone(_))
+}
+
+/// Loads the first page again.
+pub(crate) fn reload(state: &mut State) {
     let asking = state.ask_in_background(request::FollowedThreads {
         before: None,
         unread: None,
     });
     let _ = asking
-        .about(Topic::ThreadList)
+        .about(Topic::LiveList)
         .quietly()
         .then(|state, page| apply_newest(state, page.threads, page.next));
 }

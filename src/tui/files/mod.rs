@@ -7,3 +7,4 @@ pub(super) mod reading;
 #[cfg(test)]
 mod tests;
 pub(super) mod uploading;
+pub(super) mod viewed_message;

@@ -3,6 +3,7 @@
 use std::collections::HashSet;
 
 use chat_markup::link_addresses;
+use chat_protocol::MessageId;
 use chat_protocol::files::{ByteSize, FileLink};
 use chat_protocol::server::Message;
 use chat_protocol::text::clean_to_edit;
@@ -13,10 +14,11 @@ use crate::input::keys::{Action, MessageAction};
 use crate::layout;
 use crate::model::files::text_view::{READ_BYTES_MAX, TextView};
 use crate::model::files::{FileJob, Launch, TransferId};
+use crate::model::live_list::{Freshness, ViewedMessage};
 use crate::model::offline_copy::files::NOT_COPIED;
 use crate::model::outcome::Outcome;
-use crate::model::panel::{LinkList, Openable, Panel, PanelInput};
-use crate::model::picker::PickerAction;
+use crate::model::panel::{LinkList, LinkSource, Openable, Panel, PanelInput};
+use crate::model::picker::{Picker, PickerAction};
 use crate::model::selection::SelectedMessage;
 use crate::model::state::State;
 use crate::reading::selection::{self, chosen};
@@ -45,10 +47,13 @@ pub(crate) fn open_chosen(state: &mut State) -> Outcome {
         }
         (_, None) => None,
     };
-    match &message.map_or(Vec::new(), openables)[..] {
-        [] => Err("this message has no links and no files".to_owned()),
-        [one] => open(state, one.clone()),
-        several => list(state, several.to_vec()),
+    match (&message.map_or(Vec::new(), openables)[..], message) {
+        ([one], _) => open(state, one.clone()),
+        ([_, ..], Some(message)) => {
+            let source = LinkSource::Message(ViewedMessage::new(message.clone()));
+            list(state, source)
+        }
+        _ => Err("this message has no links and no files".to_owned()),
     }
 }
 
@@ -57,27 +62,54 @@ pub(crate) fn list_room(state: &mut State) -> Outcome {
     let room = state
         .room()
         .ok_or("no room is open: /join ROOM opens one")?;
-    let messages = room.timeline.messages_newest_first();
-    let messages = messages.filter(|message| !state.filters.ignored.contains(&message.from));
+    let source = LinkSource::Room(room.name.clone(), Freshness::default());
+    list(state, source)
+}
+
+fn list(state: &mut State, source: LinkSource) -> Outcome {
+    let all = openables_of(state, &source);
+    if all.is_empty() {
+        return Err("the loaded messages have no links and no files".to_owned());
+    }
+    let mut list = Picker::default();
+    list.set_items(all.clone());
+    state.panel = Some(Panel::Links(Box::new(LinkList { source, all, list })));
+    Ok(())
+}
+
+fn openables_of(state: &State, source: &LinkSource) -> Vec<Openable> {
+    let room = match source {
+        LinkSource::Room(name, _) => state.room().filter(|room| room.name == *name),
+        LinkSource::Message(viewed) => return openables(&viewed.message),
+        LinkSource::Files(viewed) => {
+            let files = file_lines::files_of(&viewed.message).into_iter();
+            return files.map(Openable::File).collect();
+        }
+    };
     let mut seen = HashSet::new();
-    let all = messages
+    room.into_iter()
+        .flat_map(|room| room.timeline.messages_newest_first())
+        .filter(|message| !state.filters.ignored.contains(&message.from))
         .flat_map(openables)
         .filter(|openable| match openable {
             Openable::Address(address) => seen.insert(address.clone()),
             Openable::File(_) => true,
-        });
-    match Vec::from_iter(all) {
-        all if all.is_empty() => Err("the loaded messages have no links and no files".to_owned()),
-        all => list(state, all),
-    }
+        })
+        .collect()
 }
 
-fn list(state: &mut State, all: Vec<Openable>) -> Outcome {
-    let mut links = Box::<LinkList>::default();
-    links.list.set_items(all.clone());
-    links.all = all;
-    state.panel = Some(Panel::Links(links));
-    Ok(())
+/// Makes the open list of links follow its messages, and closes it if none has a link any more.
+pub(crate) fn relist(state: &mut State) {
+    let Some(Panel::Links(links)) = &state.panel else {
+        return;
+    };
+    let all = openables_of(state, &links.source);
+    if all.is_empty() {
+        state.panel = None;
+    } else if let Some(Panel::Links(links)) = &mut state.panel {
+        links.all = all;
+        links.list.replace_items(matching(links), Openable::clone);
+    }
 }
 
 /// Shows the files of the chosen message in the client: its images, or else its text.
@@ -87,8 +119,27 @@ pub(crate) fn view(state: &mut State) -> Outcome {
     match &others[..] {
         _ if !images.is_empty() => reading::view_images(state, images),
         [one] => read(state, one.clone()),
-        _ => list(state, others.into_iter().map(Openable::File).collect()),
+        _ => {
+            let viewed = viewed(state, others[0].key.message.id());
+            list(
+                state,
+                LinkSource::Files(viewed.ok_or("this message has no files")?),
+            )
+        }
     }
+}
+
+/// Returns a message for a viewer, from the open panel or from the shown room.
+pub(super) fn viewed(state: &mut State, id: &MessageId) -> Option<ViewedMessage> {
+    let is_wanted = |message: &&Message| message.id == *id;
+    let in_panel = match &mut state.panel {
+        Some(Panel::Messages(shown)) => shown.list.found.iter().find(is_wanted),
+        Some(panel) => panel.viewed_mut().map(|viewed| &viewed.message),
+        None => None,
+    };
+    let in_panel = in_panel.filter(is_wanted).cloned();
+    let message = in_panel.or_else(|| state.room()?.timeline.message(id).cloned());
+    message.map(ViewedMessage::new)
 }
 
 fn is_image(link: &FileLink) -> bool {
@@ -130,6 +181,7 @@ pub(crate) fn launched(state: &mut State, what: Launch, result: Result<(), Strin
                 state,
                 format!("{why}: click or select the address"),
                 address.as_str(),
+                None,
             );
         }
         // The answer comes late, and the user may be typing.
@@ -141,22 +193,31 @@ pub(crate) fn launched(state: &mut State, what: Launch, result: Result<(), Strin
 
 /// Shows the selected message as it was typed.
 pub(crate) fn show_bare(state: &mut State) -> Outcome {
-    let (title, text) = match chosen(state) {
-        Some(SelectedMessage::Post(post)) => (post.message.from.clone(), post.message.text.clone()),
-        Some(SelectedMessage::Pending(own)) => ("yours".to_owned(), Some(own.text().to_owned())),
-        None => (String::new(), None),
-    };
-    show_text(
-        state,
-        title,
-        &text.ok_or("this message has no text any more")?,
-    );
+    match chosen(state) {
+        Some(SelectedMessage::Post(post)) if post.message.text.is_some() => {
+            show_message(state, post.message.clone())
+        }
+        Some(SelectedMessage::Pending(own)) => {
+            let text = own.text().to_owned();
+            show_text(state, "yours".to_owned(), &text, None)
+        }
+        Some(SelectedMessage::Post(_)) | None => {
+            return Err("this message has no text any more".to_owned());
+        }
+    }
     Ok(())
 }
 
-pub(crate) fn show_text(state: &mut State, title: String, text: &str) {
+pub(crate) fn show_message(state: &mut State, message: Message) {
+    let title = message.from.clone();
+    let text = message.text.clone().unwrap_or_default();
+    show_text(state, title, &text, Some(ViewedMessage::new(message)));
+}
+
+fn show_text(state: &mut State, title: String, text: &str, source: Option<ViewedMessage>) {
     let mut view = Box::<TextView>::default();
     view.title = title;
+    view.source = source;
     view.set_text(text);
     let below = match state.panel.take() {
         Some(Panel::Text(_, below)) => below,
@@ -176,10 +237,12 @@ fn read(state: &mut State, link: FileLink) -> Outcome {
     } else {
         String::new()
     };
+    let source = viewed(state, link.key.message.id());
     show_text(
         state,
         format!("{part}{}", link.name),
         copied.as_deref().unwrap_or("loading …"),
+        source,
     );
     if let Some(Panel::Text(view, _)) = &mut state.panel {
         view.file = Some(link.clone());
@@ -265,7 +328,7 @@ pub(crate) fn handle_in_list(state: &mut State, input: PanelInput<'_>) {
         PanelInput::Key(key) if state.keys.action(key) == Some(Action::Complete) => {
             let outcome = match links.list.chosen().cloned() {
                 Some(Openable::Address(address)) => {
-                    show_text(state, address.parts().1.to_owned(), address.as_str());
+                    show_text(state, address.parts().1.to_owned(), address.as_str(), None);
                     Ok(())
                 }
                 Some(Openable::File(link)) if is_image(&link) => {
@@ -290,13 +353,14 @@ pub(crate) fn handle_in_list(state: &mut State, input: PanelInput<'_>) {
         }
         PickerAction::Close => state.panel = None,
         PickerAction::Move(by) => links.list.move_by(by, in_sight),
-        PickerAction::Typed => filter(links),
+        PickerAction::Typed => links.list.set_items(matching(links)),
         PickerAction::Program(effect) => state.effects.push(effect),
         PickerAction::Nothing => {}
     }
 }
 
-fn filter(links: &mut LinkList) {
+/// Returns the links and files that contain the typed text.
+fn matching(links: &LinkList) -> Vec<Openable> {
     let wanted = links.list.input.text().to_lowercase();
     let found = links.all.iter().filter(|what| {
         let text = match what {
@@ -305,5 +369,5 @@ fn filter(links: &mut LinkList) {
         };
         text.to_lowercase().contains(wanted.trim())
     });
-    links.list.set_items(found.cloned().collect());
+    found.cloned().collect()
 }

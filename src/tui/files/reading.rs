@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use chat_protocol::files::{FileKey, FileLink};
-use chat_protocol::server::MessageUpdate;
 use crossterm::event::KeyCode;
 
+use super::opening;
 use crate::input::keys::{Action, MessageAction};
 use crate::model::files::previews::{
     CachedPreview, Graphics, PREVIEWS_MAX, Preview, Shape, Viewer,
@@ -117,12 +117,18 @@ pub(super) fn view_images(state: &mut State, images: Vec<FileLink>) -> Outcome {
             "images are off here: start with --images blocks".to_owned()
         });
     }
+    let source = opening::viewed(state, images[0].key.message.id());
     let list = match state.panel.take() {
         Some(Panel::Messages(list)) => Some(list),
         Some(_) | None => None,
     };
     let at = 0;
-    state.panel = Some(Panel::Image(Viewer { images, at, list }));
+    state.panel = Some(Panel::Image(Viewer {
+        images,
+        at,
+        source,
+        list,
+    }));
     Ok(())
 }
 
@@ -152,20 +158,6 @@ pub(crate) fn handle_in_viewer(state: &mut State, input: PanelInput<'_>) {
             state.panel = state.panel.take().and_then(Panel::below);
         }
         _ => {}
-    }
-}
-
-/// Closes the viewer if its file has left its message.
-pub(crate) fn message_changed(state: &mut State, update: &MessageUpdate) {
-    let (key, what) = match &state.panel {
-        Some(Panel::Image(viewer)) => (&viewer.image().key, "image"),
-        Some(Panel::Text(view, _)) if let Some(file) = &view.file => (&file.key, "file"),
-        Some(_) | None => return,
-    };
-    let lacks_link = |text: &String| !text.contains(&key.to_string());
-    if *key.message.id() == update.id && (update.deleted || update.text.iter().any(lacks_link)) {
-        state.panel = state.panel.take().and_then(Panel::below);
-        state.flash_news(format!("the {what} was deleted"));
     }
 }
 

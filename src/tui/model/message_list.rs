@@ -5,6 +5,7 @@ use std::collections::{HashMap, HashSet};
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, RoomRef, Ts};
 
+use super::live_list::Freshness;
 use super::picker::Picker;
 
 #[derive(Clone, Debug)]
@@ -24,6 +25,7 @@ pub(crate) struct MessageList {
     pub is_incomplete: bool,
     /// Why the last request has failed.
     pub failure: Option<String>,
+    pub freshness: Freshness,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -10,6 +10,7 @@ pub(crate) mod focus;
 pub(crate) mod former_user;
 pub(crate) mod held_back;
 pub(crate) mod ignored;
+pub(crate) mod live_list;
 pub(crate) mod message_list;
 pub(crate) mod monitor;
 pub(crate) mod moving_target;

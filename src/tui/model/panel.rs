@@ -13,6 +13,7 @@ use ratatui::text::Line;
 use super::factor_prompt::FactorPrompt;
 use super::files::previews::Viewer;
 use super::files::text_view::TextView;
+use super::live_list::{Freshness, ViewedMessage};
 use super::message_list::MessageList;
 use super::picker::Picker;
 use crate::text::web_address::WebAddress;
@@ -35,14 +36,24 @@ pub(crate) enum Panel {
 }
 
 /// The links and files of one message, or of all loaded ones.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub(crate) struct LinkList {
+    pub source: LinkSource,
     pub all: Vec<Openable>,
     /// Those that contain the typed text.
     pub list: Picker<Openable>,
 }
 
 #[derive(Clone, Debug)]
+pub(crate) enum LinkSource {
+    /// The loaded messages of this room.
+    Room(String, Freshness),
+    Message(ViewedMessage),
+    /// Only the files of a message.
+    Files(ViewedMessage),
+}
+
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Openable {
     Address(WebAddress),
     File(FileLink),
@@ -55,8 +66,7 @@ pub(crate) struct ThreadList {
     /// The time before which further threads may follow.
     pub next: Option<Ts>,
     pub is_loading: bool,
-    /// Whether a thread has changed since the last request.
-    pub is_stale: bool,
+    pub freshness: Freshness,
     /// Why the last request has failed.
     pub failure: Option<String>,
 }
@@ -71,6 +81,24 @@ pub(crate) struct Card {
 }
 
 impl Panel {
+    /// Returns the message whose text, links or files the panel shows.
+    pub(crate) fn viewed_mut(&mut self) -> Option<&mut ViewedMessage> {
+        match self {
+            Panel::Image(viewer) => viewer.source.as_mut(),
+            Panel::Text(view, _) => view.source.as_mut(),
+            Panel::Links(links) => match &mut links.source {
+                LinkSource::Room(..) => None,
+                LinkSource::Message(viewed) | LinkSource::Files(viewed) => Some(viewed),
+            },
+            Panel::Messages(_)
+            | Panel::Admin(_)
+            | Panel::KeyQuestion(..)
+            | Panel::SecondFactor(_)
+            | Panel::Threads(_)
+            | Panel::Card(_) => None,
+        }
+    }
+
     /// Returns the panel that appears when this one closes.
     pub(crate) fn below(self) -> Option<Panel> {
         match self {

@@ -56,6 +56,24 @@ impl<T> Picker<T> {
         self.first_visible = 0;
     }
 
+    /// Replaces the entries, and keeps the selection on the entry with the same key, if there is one.
+    pub(crate) fn replace_items<K: PartialEq>(&mut self, found: Vec<T>, key: impl Fn(&T) -> K) {
+        let chosen = self.chosen().map(&key);
+        let same = found.iter().position(|entry| Some(key(entry)) == chosen);
+        self.at = same.unwrap_or(self.at.min(found.len().saturating_sub(1)));
+        self.found = found;
+    }
+
+    /// Keeps the entries for which `keep` returns true. The selection stays on its entry, or moves to a neighbour.
+    pub(crate) fn retain(&mut self, mut keep: impl FnMut(&mut T) -> bool) {
+        let mut from_chosen = self.found.split_off(self.at.min(self.found.len()));
+        self.found.retain_mut(&mut keep);
+        self.at = self.found.len();
+        from_chosen.retain_mut(keep);
+        self.found.append(&mut from_chosen);
+        self.at = self.at.min(self.found.len().saturating_sub(1));
+    }
+
     pub fn chosen(&self) -> Option<&T> {
         self.found.get(self.at)
     }

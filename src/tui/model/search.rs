@@ -2,6 +2,7 @@
 
 use chat_protocol::server::Message;
 
+use crate::model::live_list::Freshness;
 use crate::model::picker::Picker;
 
 #[derive(Clone, Debug, Default)]
@@ -18,6 +19,7 @@ pub struct Search {
     pub(crate) notes: Vec<String>,
     /// The id of the latest request. Responses to earlier ones are ignored.
     pub(crate) request_id: u32,
+    pub(crate) freshness: Freshness,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

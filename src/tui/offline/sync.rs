@@ -168,7 +168,6 @@ fn session_started(state: &mut State, uid: &Uid) {
         forget(state);
     }
     state.offline.bridge_lacks_node = false;
-    state.links.quoted.clear();
     interrupt(state);
 }
 

@@ -43,13 +43,12 @@ pub fn listed<'a>(state: &'a State, room: &'a TuiRoom) -> Vec<Listed<'a>> {
         .members
         .iter()
         .map(|member| (&member.uid, &member.name));
-    // The node lists only some of those who are online in a large room.
-    let is_cut = room.people.total as usize > room.people.list.len();
     let others = private
         .chain(open)
         .filter(|(uid, _)| !room.people.list.contains_key(*uid));
+    // A member can be online without having this room open.
     let others = others.map(|(uid, name)| {
-        let person = state.directory.people.get(uid).filter(|_| is_cut);
+        let person = state.directory.people.get(uid);
         Listed {
             uid,
             name,
@@ -64,6 +63,14 @@ pub fn listed<'a>(state: &'a State, room: &'a TuiRoom) -> Vec<Listed<'a>> {
         )
     });
     all
+}
+
+/// Returns how many of a room's people are online. The node lists only some of those in a large room, but counts all.
+pub fn online_count(room: &TuiRoom, listed: &[Listed<'_>]) -> usize {
+    let online = listed
+        .iter()
+        .filter(|person| person.presence != PersonPresence::Offline);
+    online.count().max(room.people.total as usize)
 }
 
 /// Returns the names of the external members who can read the shown room, apart from the user.

@@ -7,7 +7,6 @@ use chat_protocol::{ClientFrame, RoomRef};
 
 use super::{membership, room_states};
 use crate::conversation;
-use crate::model::panel::Panel;
 use crate::model::room::{JoinPlan, room_title};
 use crate::model::state::{Overlay, RoomRequest, State};
 use crate::reading::navigation;
@@ -84,25 +83,10 @@ pub fn open_behind(state: &mut State, room: &RoomRef) {
 
 /// Closes all private rooms and drops their messages, because an administrator has removed the user from the chat.
 pub fn forget_all(state: &mut State) {
-    state
-        .panel
-        .take_if(|panel| !matches!(panel, Panel::KeyQuestion(..)));
     let names = state.rooms.iter().map(|room| room.name.clone());
     let private: Vec<String> = names.filter(|name| name.starts_with('&')).collect();
     for name in private {
         expelled(state, &name, None);
-    }
-}
-
-/// Closes an open text or image, if it may be from this room: the room is shown, or the list below has one of its messages.
-fn close_viewer_of(state: &mut State, room: &str) {
-    let Some(viewer @ (Panel::Text(..) | Panel::Image(_))) = &state.panel else {
-        return;
-    };
-    let below = viewer.clone().below();
-    let is_listed = matches!(&below, Some(Panel::Messages(shown)) if shown.list.found.iter().any(|message| message.room == room));
-    if is_listed || state.index_of(room) == Some(state.active) {
-        state.panel = below;
     }
 }
 
@@ -115,21 +99,6 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) {
         return;
     }
     state.threads_may_have_fallen(Some(room));
-    state
-        .attention
-        .unread_threads
-        .retain(|thread| thread.room != room);
-    if now.is_none() {
-        close_viewer_of(state, room);
-    }
-    if let Some(Panel::Messages(shown)) = &mut state.panel {
-        let kept = shown
-            .list
-            .found
-            .iter()
-            .filter(|message| message.room != room);
-        shown.list.set_items(kept.cloned().collect());
-    }
     let Some(at) = state.index_of(room) else {
         return;
     };

@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use chat_protocol::MessageId;
 use chat_protocol::request;
-use chat_protocol::server::{Message, MessageUpdate};
+use chat_protocol::server::Message;
 
+use crate::model::live_list::ListChange;
 use crate::model::state::State;
 use crate::model::state::asking::Topic;
 use crate::model::timeline::Item;
@@ -35,7 +36,9 @@ pub fn request(state: &mut State) {
         .ask_in_background(request::LinkedMessage { id: id.clone() })
         .about(Topic::LinkedMessage)
         .on_failure(move |state, failure| {
-            forget(state, |message| message.id == same && !failure.is_passing())
+            if !failure.is_passing() {
+                apply_change(state, ListChange::Gone(&same));
+            }
         });
     let _ = asking.then(move |state, answer| {
         if let Some(waiting) = state.links.quoted.get_mut(&id) {
@@ -44,18 +47,21 @@ pub fn request(state: &mut State) {
     });
 }
 
-/// An answer that is on its way may be older than the update, so the client then asks again.
-pub fn message_changed(state: &mut State, update: &MessageUpdate) {
-    match state.links.quoted.get_mut(&update.id) {
-        Some(Some(message)) => message.apply(update),
-        Some(None) => drop(state.links.quoted.remove(&update.id)),
-        None => {}
-    }
-}
-
-pub fn forget(state: &mut State, is_gone: impl Fn(&Message) -> bool) {
-    for quoted in state.links.quoted.values_mut() {
-        quoted.take_if(|message| is_gone(message));
+pub(crate) fn apply_change(state: &mut State, change: ListChange<'_>) {
+    let quoted = &mut state.links.quoted;
+    match change {
+        ListChange::Unknown => quoted.clear(),
+        // An answer that is on its way may be older than the update, so the client asks again.
+        ListChange::Updated(update) => match quoted.get_mut(&update.id) {
+            Some(Some(message)) => message.apply(update),
+            Some(None) => drop(quoted.remove(&update.id)),
+            None => {}
+        },
+        ListChange::Gone(_) | ListChange::Expired { .. } | ListChange::RoomLost(_) => {
+            for message in quoted.values_mut() {
+                message.take_if(|message| !change.apply(message));
+            }
+        }
     }
 }
 

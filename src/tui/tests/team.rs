@@ -1,5 +1,6 @@
 //! Tests the client in a team: unread counts, members, threads, pins and links.
 
+mod admin_panel;
 mod catching_up;
 mod choosing;
 mod commands_table;
@@ -10,6 +11,7 @@ mod for_later;
 mod going_back;
 mod groups;
 mod idle;
+mod live_lists;
 mod lost_messages;
 mod missed_mentions;
 mod notifications;

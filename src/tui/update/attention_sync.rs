@@ -6,7 +6,6 @@ use chat_protocol::requests::UncalledWord;
 use chat_protocol::{ServerFrame, request};
 
 use super::follow_ups;
-use crate::dialogs::thread_list;
 use crate::model::state::State;
 use crate::personal::preferences;
 use crate::text::sanitize::sanitize_text;
@@ -34,7 +33,6 @@ pub(super) fn request(state: &mut State) {
         alerts::request(state, request::UrgentMessages::default());
     }
     following::request(state);
-    thread_list::refresh(state);
     follow_ups::request(state);
     preferences::send_muting(state);
 }

@@ -8,8 +8,9 @@ use chat_protocol::error::ErrorCode;
 use chat_protocol::server::{ErrorFrame, Role, Session};
 use chat_protocol::{FIRST_ROOM, RoomRef, UserName, VersionVector};
 
-use super::{incoming, node_frames};
+use super::{incoming, live_lists, node_frames};
 use crate::dialogs::{former_user, password_prompt};
+use crate::model::live_list::ListChange;
 use crate::model::room::Membership;
 use crate::model::state::{ConnectionState, Me, Overlay, State};
 use crate::model::timeline::HistoryEdge;
@@ -25,6 +26,7 @@ use crate::{commands, monitor};
 
 pub fn handle(state: &mut State, event: ClientEvent) {
     sync::observe(state, &event);
+    live_lists::observe(state, &event);
     if state.is_for_left_room(&event) {
         return;
     }
@@ -190,6 +192,7 @@ fn announce_session(state: &mut State, session: &Session, is_first: bool) {
 /// Clears the read markers and the loaded direct messages, because the new session belongs to another user.
 fn forget_previous_user(state: &mut State) {
     state.sign_in.is_new_device = true;
+    live_lists::forget_all(state);
     state.close_thread();
     state.directory.groups.clear();
     (state.attention, state.personal) = Default::default();
@@ -224,6 +227,7 @@ fn name_refused(state: &mut State, name: &UserName, error: ErrorFrame) {
     }
     if error.code == ErrorCode::Forbidden && state.me.is_some() {
         // An administrator has removed the user from the chat, so drop the messages of private rooms.
+        live_lists::forget_all(state);
         private_rooms::forget_all(state);
     }
     // The node has refused the saved sign-in. If the user has started the program with a sign-in code or link, try that
@@ -279,6 +283,7 @@ fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) {
         && membership::check_closable(state, at).is_ok()
     {
         if !state.rooms[at].fresh {
+            live_lists::publish(state, ListChange::RoomLost(&room.to_string()));
             private_rooms::expelled(state, &room.to_string(), None);
             return;
         }

@@ -6,12 +6,11 @@ use chat_protocol::{FIRST_ROOM, Ts};
 
 use super::responses;
 use crate::conversation::{self, OtherUser};
-use crate::dialogs::{answers, message_list};
+use crate::dialogs::answers;
 use crate::model::room::{JoinPlan, Membership, Refresh, TuiRoom};
 use crate::model::state::{RoomRequest, State};
 use crate::model::timeline::{HistoryEdge, InsertResult};
 use crate::reading::{attention, read_marker, reader, refresh, unread, visibility};
-use crate::rooms::quotes;
 use crate::rooms::room_members;
 use crate::threads::{pane, summaries};
 use crate::writing::{outbox, pins, sending};
@@ -235,7 +234,6 @@ fn is_for_me(state: &State, at: usize, message: &Message, is_live: bool) -> bool
 }
 
 pub(super) fn message_update(state: &mut State, update: &MessageUpdate) {
-    quotes::message_changed(state, update);
     if let Some(at) = conversation::room_of_update(state, update) {
         let room = &mut state.rooms[at];
         room.mark_received(&update.origin, update.seq);
@@ -255,7 +253,6 @@ fn apply_update(state: &mut State, at: usize, update: &MessageUpdate) {
     room.timeline.update_live(update);
     pins::message_changed(room, update);
     pane::message_changed(state, update);
-    message_list::message_changed(state, update);
 }
 
 /// Applies a page of history. If its `since` field is set, the page holds messages that the client has missed. Any

@@ -7,6 +7,7 @@ pub(super) mod client_events;
 mod files;
 mod follow_ups;
 pub(super) mod incoming;
+mod live_lists;
 pub(super) mod mouse;
 mod node_frames;
 
@@ -177,6 +178,7 @@ fn follow_up(state: &mut State, is_frequent: bool) {
     back::follow_up(state);
     pane::follow_up(state);
     uploading::follow_up(state);
+    live_lists::follow_up(state);
     opening::follow_up(state);
     selection::keep_visible(state, is_frequent);
     pagination::prefetch(state);

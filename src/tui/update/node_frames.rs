@@ -18,7 +18,7 @@ use crate::monitor;
 use crate::notifications::settings;
 use crate::people::{directory, members, notify, team};
 use crate::reading::{read_marker, refresh, unread};
-use crate::rooms::{private_rooms, quotes, room_states};
+use crate::rooms::{private_rooms, room_states};
 use crate::threads::summaries;
 use crate::unread::counts;
 
@@ -87,7 +87,6 @@ fn notice(state: &mut State, frame: ServerFrame) {
         }
         ServerFrame::Joined { room } => private_rooms::joined_elsewhere(state, &room),
         ServerFrame::Expelled { room, now } => {
-            quotes::forget(state, |message| message.room == room);
             private_rooms::expelled(state, &room, now.as_deref());
         }
         ServerFrame::Retention { .. } => retention::handle_frame(state, &frame, None),
@@ -131,7 +130,6 @@ fn notice(state: &mut State, frame: ServerFrame) {
             if let Some(pane) = &mut state.thread {
                 pane.reload_at = Some(state.now);
             }
-            state.links.quoted.clear();
             state.threads_may_have_fallen(None);
             counts::changed(state, None);
         }

@@ -153,7 +153,7 @@ pub fn people_list(state: &mut State, room: &str, members: Option<&[MemberInfo]>
     };
     let mut text = format!(
         "{} here: {}",
-        state.rooms[at].people.total,
+        members::online_count(&state.rooms[at], &listed),
         names(false).join(", ")
     );
     let offline = names(true);

@@ -6,7 +6,6 @@ use chat_protocol::{ServerFrame, Ts};
 use crate::dialogs::answers;
 use crate::model::state::State;
 use crate::reading::unread;
-use crate::rooms::quotes;
 use crate::text::sanitize::sanitize_text;
 
 /// Handles a `retention` frame. Ignores all other frames. `typed_in` is the room in which `/retain` was typed.
@@ -38,9 +37,6 @@ fn limit_changed(state: &mut State, room: &str, days: u32, text: String) {
 
 /// Drops the messages that were written before this time: in the room `name`, or everywhere.
 pub(super) fn drop_expired(state: &mut State, name: Option<&str>, before: Ts) {
-    quotes::forget(state, |message| {
-        message.ts < before && name.is_none_or(|name| message.room == name)
-    });
     let rooms = state.rooms_and_thread();
     for room in rooms.filter(|room| name.is_none_or(|name| room.name == name)) {
         if !room.timeline.drop_before(before).is_empty() {

@@ -71,7 +71,7 @@ pub fn count(state: &State, room: &TuiRoom) -> String {
     let offline = people
         .iter()
         .filter(|person| person.presence == PersonPresence::Offline);
-    match (room.people.total as usize, offline.count()) {
+    match (members::online_count(room, &people), offline.count()) {
         (here, offline) if offline == 0 || room.details.lacks_members => format!("{here} here"),
         (here, offline) => format!("{here} of {} here", here + offline),
     }

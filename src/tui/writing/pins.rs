@@ -15,6 +15,12 @@ pub fn is_pinned(message: &Message) -> bool {
     message.reactions.contains_key(PIN)
 }
 
+/// Returns whether an update leaves its message with a pin.
+pub(crate) fn has_pin(update: &MessageUpdate) -> bool {
+    let reactions = update.reactions.as_ref();
+    reactions.is_some_and(|reactions| reactions.contains_key(PIN))
+}
+
 /// Pins a message of the shown room.
 pub fn pin(state: &mut State, id: MessageId) -> Outcome {
     let emoji = PIN.to_owned();

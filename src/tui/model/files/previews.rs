@@ -10,6 +10,7 @@ use chat_protocol::files::{FileKey, FileLink};
 use ratatui::layout::Size;
 use ratatui::text::Line;
 
+use crate::model::live_list::ViewedMessage;
 use crate::model::message_list::MessageList;
 
 /// Maximum previews in memory, and so in a terminal that keeps images.
@@ -90,6 +91,7 @@ pub(crate) struct Previews {
 pub(crate) struct Viewer {
     pub images: Vec<FileLink>,
     pub at: usize,
+    pub source: Option<ViewedMessage>,
     /// The list to return to.
     pub list: Option<Box<MessageList>>,
 }

@@ -4,6 +4,7 @@ use chat_protocol::files::FileLink;
 use chat_protocol::text::clean_to_edit;
 use unicode_segmentation::UnicodeSegmentation;
 
+use crate::model::live_list::ViewedMessage;
 use crate::text::sanitize::{expand_tabs, grapheme_width, sanitize_text};
 
 /// The client reads this much of a file, and says so if there is more. Over SSH, the server's memory holds it.
@@ -16,6 +17,8 @@ pub(crate) struct TextView {
     /// It is not sanitized.
     pub title: String,
     pub file: Option<FileLink>,
+    /// The message that has the text, or the file.
+    pub source: Option<ViewedMessage>,
     /// The index of the topmost row.
     pub top: usize,
     /// The sanitized text, in which each line ends with a line break.

@@ -7,6 +7,7 @@ use chat_protocol::admin::{
 use chat_protocol::typed_line::words_of;
 
 use crate::input::composer::Composer;
+use crate::model::live_list::Freshness;
 
 pub(crate) const TABS: [(ListName, &str); 9] = [
     (ListName::People, "People"),
@@ -27,6 +28,9 @@ pub(crate) struct AdminPanel {
     pub filter: Composer,
     pub table: Table,
     pub loading: Loading,
+    pub freshness: Freshness,
+    /// The id of the row whose details were opened last.
+    pub open_row: Option<String>,
     /// The selected entry of the table.
     pub at: usize,
     /// The last one is shown.
@@ -83,6 +87,8 @@ impl AdminPanel {
             filter: Composer::default(),
             table: Table::default(),
             loading: Loading::FirstPage { opens: false },
+            freshness: Freshness::default(),
+            open_row: None,
             at: 0,
             screens: Vec::new(),
             awaited: None,

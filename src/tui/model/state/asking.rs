@@ -44,7 +44,8 @@ impl Requests {
 pub(crate) enum Topic {
     Unread,
     UnreadThreads,
-    ThreadList,
+    /// The open list or viewer, which is loaded again.
+    LiveList,
     Directory,
     OnDemand,
     Members,

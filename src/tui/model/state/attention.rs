@@ -173,7 +173,7 @@ impl State {
 
     pub(crate) fn refresh_thread_list(&mut self) {
         if let Some(Panel::Threads(open)) = &mut self.panel {
-            open.is_stale = true;
+            open.freshness.is_stale = true;
         }
     }
 

@@ -148,6 +148,7 @@ fn viewer() -> Viewer {
     Viewer {
         images: FileLink::all_in(&line).collect(),
         at: 0,
+        source: None,
         list: None,
     }
 }
