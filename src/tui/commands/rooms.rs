@@ -15,6 +15,7 @@ use crate::model::outcome::Outcome;
 use crate::model::room::{JoinPlan, Membership, room_title};
 use crate::model::state::requests::ListPurpose;
 use crate::model::state::{RoomRequest, State, same_name};
+use crate::model::unsent;
 use crate::people::groups;
 use crate::reading::navigation;
 use crate::rooms::{membership, unknown_room};
@@ -231,12 +232,11 @@ pub(super) fn topic(state: &mut State, arguments: &str) -> Outcome {
             let title = room_title(&room.name);
             return reject(format!("the topic of {title} is not loaded yet"));
         }
-        let topic = match room.topic.as_str() {
-            "" => "there is no topic",
-            topic => topic,
+        let topic = match &*unsent::topic_of(state, room) {
+            "" => "there is no topic".to_owned(),
+            topic => topic.to_owned(),
         };
         let name = room.name.clone();
-        let topic = topic.to_owned();
         state.add_note(&name, topic);
         return Ok(());
     }

@@ -24,6 +24,9 @@ use crate::writing::sending;
 /// The client converts this many full-width mentions in a text, because each one parses the text again.
 const WIDE_MENTIONS_MAX: usize = 50;
 
+const EMPTY_EDIT: &str =
+    "a message cannot be empty: to remove it, cancel the edit, then select and delete it";
+
 /// The commands that write in the shown room or change it, and so may be meant for one that has not opened.
 const ROOM_COMMANDS: [TerminalCommand; 12] = [
     TerminalCommand::Me,
@@ -50,6 +53,9 @@ pub fn submit(state: &mut State) {
     let text = composer.text_with_files();
     let purpose = composer.purpose.clone();
     if text.trim().is_empty() && !has_files {
+        if matches!(purpose, Purpose::Edit(_)) {
+            state.flash_error(EMPTY_EDIT);
+        }
         return;
     }
     let is_password = |chosen: &Password| chosen.as_str() == text.trim();
@@ -69,7 +75,7 @@ pub fn submit(state: &mut State) {
         composer.leave();
         return;
     }
-    if looks_up_full_name(state, &text) {
+    if asks_before_overwriting(state) || looks_up_full_name(state, &text) {
         return;
     }
     let Some(line) = with_user_names(state, &text) else {
@@ -168,6 +174,26 @@ fn send_or_run(state: &mut State, text: &str, reply_to: Option<MessageId>) -> Ou
             outcome
         }
     }
+}
+
+/// Asks for a second Enter if the message has got another text since its edit began.
+fn asks_before_overwriting(state: &mut State) -> bool {
+    let composer = state.composer();
+    let Purpose::Edit(id) = &composer.purpose else {
+        return false;
+    };
+    let Some(present) = sending::present_text(state, id)
+        .filter(|present| !composer.has_begun_with(id, present))
+        .map(str::to_owned)
+    else {
+        return false;
+    };
+    // A further edit that arrives before the second Enter brings a new question.
+    if state.intent.to_confirm.replace(present.clone()) == Some(present) {
+        return false;
+    }
+    state.flash_error("this message was edited elsewhere meanwhile: Enter again overwrites that");
+    true
 }
 
 /// The Up key begins an edit, which the user may not have noticed. So a command does not become the message's text.

@@ -10,6 +10,7 @@ use crate::model::picker::{Picker, PickerAction};
 use crate::model::reaction_picker::{ReactionOption, ReactionPicker};
 use crate::model::selection::MessageTarget;
 use crate::model::state::{Overlay, State};
+use crate::model::unsent;
 use crate::reading::selection;
 use crate::rows::screen;
 use crate::text::emoji;
@@ -120,8 +121,9 @@ impl ReactionPicker {
         let message = state
             .room()
             .and_then(|room| room.timeline.message(&self.id));
-        let there = message.map(|message| &message.reactions);
-        let me = state.me.as_ref().map(|me| &me.name);
+        let waiting = message.map(|stored| unsent::with_waiting(state, stored));
+        let there = waiting.as_ref().map(|message| &message.reactions);
+        let me = state.reader().map(|me| &me.name);
         let offer = |emoji: &str, name: &str| {
             let names = there.and_then(|there| there.get(emoji));
             ReactionOption {

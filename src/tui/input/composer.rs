@@ -124,6 +124,14 @@ impl Composer {
         self.original = self.text_with_files();
     }
 
+    /// Returns whether the edit has begun with this text of the message.
+    pub(crate) fn has_begun_with(&self, id: &MessageId, text: &str) -> bool {
+        // Loading cleans the text.
+        let mut loaded = Composer::default();
+        loaded.edit(id.clone(), text);
+        loaded.original == self.original
+    }
+
     /// Shows a line of the input history.
     pub fn recall(&mut self, line: &str) {
         self.stash_and_show(Purpose::New, line);

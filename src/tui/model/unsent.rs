@@ -1,10 +1,16 @@
-//! Looks up the user's messages and changes that no node has acknowledged.
+//! Looks up the user's messages and changes that no node has acknowledged. The views draw what the node has stored
+//! plus these changes, and label each one that the user has to wait for.
 
+use std::borrow::Cow;
 use std::time::Duration;
 
+use chat_protocol::requests::PIN;
+use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Nonce};
 
+use super::device_settings::FollowUpKind;
 use super::event::{OutboxChange, OutboxContent, OutboxEntry};
+use super::room::TuiRoom;
 use super::state::State;
 use super::state::thread_panes::ThreadPane;
 
@@ -52,22 +58,109 @@ pub fn find<'a>(state: &'a State, nonce: &Nonce) -> Option<&'a OutboxEntry> {
     state.outbox.entries.iter().find(|own| own.nonce == *nonce)
 }
 
-/// Returns a label, such as " … deleting", for each change to this message that no node has acknowledged yet. Leaves
-/// out changes that the user has made only a moment ago, unless the client is offline.
-pub fn pending_labels(state: &State, id: &MessageId) -> Vec<&'static str> {
-    let is_slow =
-        |own: &OutboxEntry| !state.is_online() || state.now.since(own.ts) > USUAL_RESPONSE;
-    let slow = changes(state).filter(|(own, _)| is_slow(own));
-    let words = slow.filter_map(|(_, change)| match change {
-        OutboxChange::Edit { id: of, .. } if of == id => Some(" … changing"),
-        OutboxChange::Delete { id: of } if of == id => Some(" … deleting"),
-        OutboxChange::React { id: of, .. } if of == id => Some(" … reacting"),
-        OutboxChange::Edit { .. }
-        | OutboxChange::Delete { .. }
-        | OutboxChange::React { .. }
-        | OutboxChange::Topic { .. } => None,
+/// Returns the message with the text and the reactions that it will have when the outbox is empty.
+pub fn with_waiting<'a>(state: &State, stored: &'a Message) -> Cow<'a, Message> {
+    let mut message = Cow::Borrowed(stored);
+    let Some(me) = state.reader().filter(|_| !stored.deleted) else {
+        return message;
+    };
+    for (_, change) in changes_of(state, &stored.id) {
+        match change {
+            OutboxChange::Edit { text, .. } => {
+                message.to_mut().text = Some(text.as_str().to_owned());
+            }
+            OutboxChange::React { emoji, on, .. } => {
+                set_reaction(message.to_mut(), emoji, &me.name, *on);
+            }
+            OutboxChange::Delete { .. } | OutboxChange::Topic { .. } => {}
+        }
+    }
+    message
+}
+
+/// Adds or removes one person's reaction.
+pub(crate) fn set_reaction(message: &mut Message, emoji: &str, name: &str, on: bool) {
+    let names = message.reactions.entry(emoji.to_owned()).or_default();
+    names.retain(|other| other != name);
+    if on {
+        names.push(name.to_owned());
+    }
+    if names.is_empty() {
+        message.reactions.remove(emoji);
+    }
+}
+
+/// Returns a label, such as " … deleting", for each change of this message that the user has to wait for.
+pub fn pending_labels(state: &State, id: &MessageId) -> Vec<String> {
+    // Only the last of several edits, or of several changes to one reaction, counts.
+    let mut labels: Vec<(&str, String)> = Vec::new();
+    for (_, change) in changes_of(state, id).filter(|(own, _)| is_overdue(state, own)) {
+        let (subject, does) = match change {
+            OutboxChange::Edit { .. } => ("edit", "changing".to_owned()),
+            OutboxChange::Delete { .. } => ("deletion", "deleting".to_owned()),
+            OutboxChange::React { emoji, on, .. } => (emoji.as_str(), reaction_label(emoji, *on)),
+            OutboxChange::Topic { .. } => continue,
+        };
+        labels.retain(|(earlier, _)| *earlier != subject);
+        labels.push((subject, format!(" … {does}")));
+    }
+    let mut labels = Vec::from_iter(labels.into_iter().map(|(_, label)| label));
+    if !state.device.follow_ups.is_empty() && state.author() == Some(id.uid()) {
+        labels.push(follow_up_label(state, &id.nonce()));
+    }
+    labels
+}
+
+fn reaction_label(emoji: &str, on: bool) -> String {
+    match (emoji, on) {
+        (PIN, true) => "pinning".to_owned(),
+        (PIN, false) => "removing your pin".to_owned(),
+        (_, true) => format!("adding {emoji}"),
+        (_, false) => format!("removing {emoji}"),
+    }
+}
+
+/// Says what else waits for a node together with this message of the user. It is empty while a node answers.
+pub fn follow_up_label(state: &State, nonce: &Nonce) -> String {
+    let follow_ups = state.device.follow_ups.iter();
+    let waiting = follow_ups.filter(|follow_up| follow_up.nonce == *nonce && !state.has_node());
+    let labels = waiting.map(|follow_up| match follow_up.kind {
+        FollowUpKind::Urgent => " … nobody is paged yet",
+        FollowUpKind::Broadcast => " … not in the room yet",
+        FollowUpKind::Reminder(_) => " … no reminder yet",
     });
-    words.collect()
+    labels.collect()
+}
+
+/// Returns the topic that the room will have when the outbox is empty, behind a label if the user has to wait for it.
+pub fn topic_of<'a>(state: &'a State, room: &'a TuiRoom) -> Cow<'a, str> {
+    let waiting = changes(state).rev().find_map(|(own, change)| match change {
+        OutboxChange::Topic { topic } if own.room == room.name => Some((own, topic)),
+        _ => None,
+    });
+    match waiting {
+        None => Cow::Borrowed(&room.topic),
+        Some((own, topic)) if !is_overdue(state, own) => Cow::Borrowed(topic),
+        Some((_, topic)) if topic.is_empty() => Cow::Borrowed("… removing the topic"),
+        // The label comes first, because a narrow heading cuts the end off.
+        Some((_, topic)) => Cow::Owned(format!("… changing to: {topic}")),
+    }
+}
+
+fn is_overdue(state: &State, own: &OutboxEntry) -> bool {
+    !state.has_node() || state.now.since(own.ts) > USUAL_RESPONSE
+}
+
+fn changes_of<'a>(
+    state: &'a State,
+    message: &'a MessageId,
+) -> impl Iterator<Item = (&'a OutboxEntry, &'a OutboxChange)> {
+    changes(state).filter(move |(_, change)| match change {
+        OutboxChange::Edit { id, .. }
+        | OutboxChange::Delete { id }
+        | OutboxChange::React { id, .. } => id == message,
+        OutboxChange::Topic { .. } => false,
+    })
 }
 
 /// Returns the text of the user's newest edit of a message, if no node has acknowledged the edit.

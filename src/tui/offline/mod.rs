@@ -6,6 +6,7 @@
 
 pub(crate) mod lost_messages;
 pub(crate) mod other_server;
+mod pages;
 pub(crate) mod pinned_files;
 pub(crate) mod showing;
 pub(crate) mod sync;

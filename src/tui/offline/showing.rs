@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use chat_protocol::requests::ThreadSummary;
 
+use super::pages;
 use crate::conversation::{self, OtherUser};
 use crate::dialogs::message_list;
 use crate::model::offline_copy::{RoomCopy, Unsaved};
@@ -47,6 +48,7 @@ pub(crate) fn follow_up(state: &mut State) {
         }
         if state.me.is_none() {
             restore_reader(state);
+            pages::show_copied(state);
             open_conversations(state);
         }
         pane::refresh_copied(state);
@@ -58,6 +60,7 @@ pub(crate) fn follow_up(state: &mut State) {
 /// Takes all copied messages off the screen, because a node answers again or the copy has lost some.
 pub(super) fn withdraw(state: &mut State) {
     state.offline.is_shown = false;
+    pages::show_copied(state);
     for at in 0..state.rooms.len() {
         let room = &mut state.rooms[at];
         let Some(until) = room.details.copied_until.take() else {

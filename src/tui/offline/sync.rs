@@ -14,7 +14,7 @@ use chat_protocol::requests::offline_copy::{CopyPage, ROOMS_MAX};
 use chat_protocol::time::DAY;
 use chat_protocol::{ServerFrame, Uid, request};
 
-use super::{lost_messages, showing};
+use super::{lost_messages, pages, showing};
 use crate::dialogs::message_list;
 use crate::model::offline_copy::{RoomHeading, Stamp, Unsaved};
 use crate::model::panel::Panel;
@@ -118,6 +118,9 @@ pub(crate) fn follow_up(state: &mut State) {
     {
         state.offline.checked_at = Some(now);
         check(state);
+    }
+    if std::mem::take(&mut state.attention.have_pages_changed) {
+        pages::copy(state);
     }
     let sync = &state.offline.sync;
     let is_due = sync.due_at.is_some_and(|at| at <= now) && !state.monitor.is_whole_program;
@@ -371,6 +374,7 @@ fn apply(state: &mut State, answer: CopyPage) {
         .for_each(|overlapping| change(state, overlapping));
     state.offline.copy.expire(state.now);
     copy_headings(state);
+    pages::copy(state);
     message_list::refresh_copied(state);
     let is_live =
         state.offline.unjoined_rooms().next().is_none() && !state.offline.copy.lost.is_provisional;

@@ -144,7 +144,10 @@ impl<'a> TimelineView<'a> {
     pub fn outbox_rows(&self, own: &OutboxEntry) -> Vec<Line<'static>> {
         let theme = self.theme;
         let (sign, style) = match &own.failed {
-            None => (" … sending".to_owned(), theme.quiet()),
+            None => {
+                let follow_ups = unsent::follow_up_label(self.state, &own.nonce);
+                (format!(" … sending{follow_ups}"), theme.quiet())
+            }
             Some(reason) => {
                 let again = self.state.keys.first(Action::Resend);
                 let again = again.unwrap_or_else(|| "/resend".to_owned());
@@ -234,7 +237,7 @@ impl<'a> TimelineView<'a> {
         rows: &mut Vec<Line<'static>>,
     ) {
         let theme = self.theme;
-        let message = &post.message;
+        let message = &*unsent::with_waiting(self.state, &post.message);
         let mentioned = self.state.reader();
         let mentioned = mentioned.filter(|_| match &message.reply_to {
             Some(id) if self.is_own_root(id) => self.state.is_named_in(message, true),
@@ -252,7 +255,11 @@ impl<'a> TimelineView<'a> {
             tail.push((" (came late)", theme.warning()));
         }
         let under_way = unsent::pending_labels(self.state, &message.id);
-        tail.extend(under_way.into_iter().map(|word| (word, theme.warning())));
+        tail.extend(
+            under_way
+                .iter()
+                .map(|label| (label.as_str(), theme.warning())),
+        );
         match post.copies {
             0 => {}
             1 => tail.push((" ✓", theme.quiet())),
@@ -312,7 +319,7 @@ impl<'a> TimelineView<'a> {
         let MessageTarget::Post(id) = row.target? else {
             return None;
         };
-        let message = self.room.timeline.message(&id)?;
+        let message = &*unsent::with_waiting(self.state, self.room.timeline.message(&id)?);
         let own_rows = reaction_rows::rows(self.state, message, self.text_cells());
         let drawn = row.line.to_string();
         let text = reaction_rows::from_cell(&drawn, self.indent());

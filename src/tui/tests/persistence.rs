@@ -343,7 +343,7 @@ fn a_message_shows_its_pending_edit_or_deletion_while_offline() {
     // into the composer, although the node has not received the first edit yet.
     alice.submit("/edit one and a half");
     assert!(
-        alice.screen().contains("one … changing"),
+        alice.screen().contains("one and a half … changing"),
         "{}",
         alice.screen()
     );

@@ -29,6 +29,7 @@ mod threads;
 mod trial;
 mod typing;
 mod urgent;
+mod waiting;
 mod welcome;
 
 use chat_client::{ClientEvent, Command};

@@ -42,6 +42,7 @@ use crate::model::files::FileEvent;
 use crate::model::focus::FocusReports;
 use crate::model::panel::PanelInput;
 use crate::model::state::{ConnectionState, Destination, Overlay, State, flash};
+use crate::model::unsent;
 use crate::notifications::seen;
 use crate::offline::{other_server, pinned_files, showing, sync};
 use crate::people::{members, on_demand};
@@ -519,6 +520,7 @@ pub fn changes_with_time(state: &State) -> bool {
         || status_ends.any(|end| end.is_within_last(STATUS_END, state.now))
         || state.monitor.open
         || writers
+        || unsent::changes(state).next().is_some()
         || state.offline.is_shown
         || matches!(state.connection.status, ConnectionState::Offline { .. })
 }

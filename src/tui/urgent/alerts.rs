@@ -83,6 +83,7 @@ pub fn apply(state: &mut State, messages: Vec<UrgentMessage>) {
         );
     }
     forget_oldest_resolved(&mut state.attention.urgent);
+    state.attention.have_pages_changed = true;
     if let Some((title, words)) = alert {
         attention::alert(state, &title, &words);
     }
@@ -136,7 +137,7 @@ fn acknowledge_among(state: &mut State, id: Option<MessageId>, others: usize) ->
             .filter(|urgent| state.is_awaited_by(urgent) || urgent.may_acknowledge == Some(true)),
         None => shown_page(state),
     };
-    // A client that has started without a server knows an urgent message only by its sign.
+    // Without a server, a page that the offline copy does not list is known only by its sign.
     let copied = id
         .as_ref()
         .filter(|id| state.me.is_none() && !state.is_acknowledging(id))

@@ -13,6 +13,7 @@ use crate::input::keys::Action;
 use crate::model::room::TuiRoom;
 use crate::model::room::total_attention;
 use crate::model::state::State;
+use crate::model::unsent::topic_of;
 use crate::rows::screen::screen_regions;
 use crate::text::sanitize::{truncate, width};
 use crate::text::theme::Theme;
@@ -54,7 +55,7 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
     let mut line = match (&state.thread, &room.with) {
         (Some(_), _) => thread_line(state, room, cells),
         (None, Some(other)) => topic_line(room, &state.beside_name(other), theme, cells),
-        (None, None) => topic_line(room, &room.topic, theme, cells),
+        (None, None) => topic_line(room, &topic_of(state, room), theme, cells),
     };
     // The title marks the pane that has the focus.
     line.spans[0].style = theme.strong().patch(theme.chosen());
@@ -64,10 +65,10 @@ pub fn draw(state: &State, area: Rect, buffer: &mut Buffer) {
 /// Draws the heading of the room whose thread stands beside it.
 pub fn draw_beside_thread(state: &State, area: Rect, buffer: &mut Buffer) {
     if let Some(room) = state.rooms.get(state.active) {
-        let topic = room
-            .with
-            .as_ref()
-            .map_or_else(|| room.topic.clone(), |other| state.beside_name(other));
+        let topic = room.with.as_ref().map_or_else(
+            || topic_of(state, room).into_owned(),
+            |other| state.beside_name(other),
+        );
         let cells = usize::from(area.width).saturating_sub(2);
         draw_lines([topic_line(room, &topic, state.theme, cells)], area, buffer);
         let row = Rect::new(area.x, area.y, area.width.saturating_sub(1), 1);
@@ -118,8 +119,8 @@ fn topic_line(room: &TuiRoom, topic: &str, theme: Theme, cells: usize) -> Line<'
 /// Returns the text at the right end, without the hints if they would shorten the topic.
 fn details(state: &State, room: &TuiRoom, cells: usize) -> String {
     let full = counts(state, room, cells >= DETAILS_FROM_CELLS);
-    let needed =
-        topic_line(room, &room.topic, state.theme, cells).width() + GAP_CELLS + width(&full);
+    let topic = topic_of(state, room);
+    let needed = topic_line(room, &topic, state.theme, cells).width() + GAP_CELLS + width(&full);
     if needed <= cells {
         full
     } else {

@@ -11,6 +11,7 @@ use crate::model::outcome::Outcome;
 use crate::model::room::TuiRoom;
 use crate::model::state::State;
 use crate::model::timeline::HistoryEdge;
+use crate::model::unsent;
 use crate::reading::refresh;
 
 /// Submits an edit, deletion, reaction or topic change in the shown room.
@@ -115,16 +116,9 @@ impl OutboxChange {
             }
             OutboxChange::Delete { .. } => update.deleted = true,
             OutboxChange::React { emoji, on, .. } => {
-                let mut reactions = message.reactions.clone();
-                let names = reactions.entry(emoji.clone()).or_default();
-                names.retain(|name| name != me);
-                if on {
-                    names.push(me.to_owned());
-                }
-                if names.is_empty() {
-                    reactions.remove(&emoji);
-                }
-                update.reactions = Some(reactions);
+                let mut reacted = message.clone();
+                unsent::set_reaction(&mut reacted, &emoji, me, on);
+                update.reactions = Some(reacted.reactions);
             }
             OutboxChange::Topic { .. } => {}
         }

@@ -89,20 +89,20 @@ pub fn edit(state: &mut State, id: MessageId, text: &str) -> Outcome {
     let (words, files) = file_lines::split(&id, text);
     let lines = files.iter().map(|file| &*file.line);
     let text = parse(&file_lines::join(&close_fences(words), lines))?;
-    let held = state.room().and_then(|room| room.timeline.message(&id));
-    let held = held.and_then(|message| message.text.as_deref());
-    if unsent::pending_text(state, &id).or(held) == Some(text.as_str()) {
+    if present_text(state, &id) == Some(text.as_str()) {
         return Ok(());
     }
     changes::submit(state, OutboxChange::Edit { id, text })
 }
 
+/// Returns the text of a message in the shown room, with the user's edits that wait in the outbox.
+pub(crate) fn present_text<'a>(state: &'a State, id: &MessageId) -> Option<&'a str> {
+    unsent::pending_text(state, id).or_else(|| room_message(state, id)?.text.as_deref())
+}
+
 /// Like [`edit`], but the message keeps its files.
 pub(crate) fn edit_words(state: &mut State, id: MessageId, words: &str) -> Outcome {
-    let held = room_message(state, &id).and_then(|message| message.text.as_deref());
-    let text = unsent::pending_text(state, &id)
-        .or(held)
-        .unwrap_or_default();
+    let text = present_text(state, &id).unwrap_or_default();
     let (_, files) = file_lines::split(&id, text);
     let text = file_lines::join(words, files.iter().map(|file| &*file.line));
     edit(state, id, &text)
@@ -211,11 +211,10 @@ pub fn begin_edit(state: &mut State) {
 
 /// Loads one of the user's messages into the composer to edit it.
 pub fn edit_in_composer(state: &mut State, id: MessageId) {
-    let under_way = unsent::pending_text(state, &id).map(str::to_owned);
-    let Some(room) = state.room_mut() else { return };
-    let message = room.timeline.message(&id);
-    let text = under_way.or_else(|| message.and_then(|message| message.text.clone()));
-    room.composer.edit(id, &text.unwrap_or_default());
+    let text = present_text(state, &id).unwrap_or_default().to_owned();
+    if let Some(room) = state.room_mut() {
+        room.composer.edit(id, &text);
+    }
 }
 
 /// Handles the acknowledgement of one of the user's messages.

@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use chat_protocol::files::FileKey;
-use chat_protocol::requests::Group;
 use chat_protocol::requests::offline_copy::{CopiedThreads, CopyPage, CopyScope, EXPIRY_DAYS};
+use chat_protocol::requests::{Group, UrgentMessage};
 use chat_protocol::requests::{NamedUser, PIN};
 use chat_protocol::server::{Message, MessageUpdate};
 use chat_protocol::time::DAY;
@@ -31,6 +31,9 @@ pub(crate) struct OfflineCopy {
     /// The groups that the user is in.
     #[serde(default)]
     pub groups: Vec<Group>,
+    /// The pages that the user can acknowledge, the oldest first.
+    #[serde(default)]
+    pub pages: Vec<UrgentMessage>,
     pub rooms: BTreeMap<String, Arc<RoomCopy>>,
     #[serde(default)]
     pub lost: LostMessages,
@@ -233,6 +236,9 @@ impl OfflineCopy {
     }
 
     pub fn drop_room(&mut self, name: &str) {
+        if self.pages.extract_if(.., |page| page.room == name).count() > 0 {
+            self.mark(Unsaved::Urgent);
+        }
         if let Some(room) = self.rooms.remove(name) {
             self.dropped.push(room);
             self.drop_lost(|message| message.room == name);
@@ -256,6 +262,12 @@ impl OfflineCopy {
                 .remove(|message| message.room == *name && Some(message.ts) < limit)
             {
                 self.unsaved = Unsaved::Urgent;
+            }
+            let has_expired =
+                |page: &mut UrgentMessage| page.room == *name && Some(page.since) < limit;
+            if self.pages.extract_if(.., has_expired).count() > 0 {
+                self.unsaved = Unsaved::Urgent;
+                has_dropped = true;
             }
             let count = room
                 .messages

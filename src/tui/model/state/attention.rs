@@ -32,6 +32,8 @@ pub(crate) struct AttentionState {
     pub passed_replies: RecentIds,
     /// The unresolved urgent messages and some resolved ones, the oldest first.
     pub urgent: Vec<UrgentMessage>,
+    /// Whether the node has told of pages, and the offline copy has yet to follow.
+    pub have_pages_changed: bool,
     /// When a follow-up request has last failed, so that the next attempt waits.
     pub follow_up_failed_at: Option<Ts>,
     /// The user's last message that the node has refused to make urgent.
@@ -242,7 +244,7 @@ impl State {
         // The node does not know whom a guest ignores.
         let is_guest = self.me.as_ref().is_some_and(|me| !me.member);
         let is_ignored = is_guest && self.filters.ignored.hides(&urgent.id.uid(), &urgent.from);
-        urgent.alert_for(|uid| self.is_me(uid)) != UrgentAlert::None
+        urgent.alert_for(|uid| self.reader().is_some_and(|me| me.uid == *uid)) != UrgentAlert::None
             && !is_ignored
             && !self.is_acknowledging(&urgent.id)
     }

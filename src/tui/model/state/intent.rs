@@ -24,8 +24,8 @@ pub(crate) struct Intent {
     pub stayed_in: Option<Place>,
     /// How many of the possible full names in the composer's line the node has just looked up.
     pub names_looked_up: usize,
-    /// The target of a command that waits for confirmation by a second Enter: the private room to leave for good, or
-    /// the person whose messages to delete.
+    /// The target of a command that waits for confirmation by a second Enter: the private room to leave for good,
+    /// the person whose messages to delete, or the text that an edit would overwrite.
     pub to_confirm: Option<String>,
 }
 

@@ -9,7 +9,7 @@ use crate::model::unsent;
 impl State {
     /// Returns whether the user has this reaction on a message, including the changes in the outbox.
     pub(crate) fn has_reacted(&self, message: &Message, emoji: &str) -> bool {
-        let me = self.me.as_ref().map(|me| &me.name);
+        let me = self.reader().map(|me| &me.name);
         let names = message.reactions.get(emoji);
         let is_stored = names.zip(me).is_some_and(|(names, me)| names.contains(me));
         unsent::pending_reaction(self, &message.id, emoji).unwrap_or(is_stored)

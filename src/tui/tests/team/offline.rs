@@ -288,3 +288,37 @@ fn a_reader_of_the_copy_stays_in_place_when_servers_come_and_go() {
     alice.joined("lobby", messages, true);
     assert_eq!(alice.state.rooms[0].top_item(), Some(&top));
 }
+
+/// Tells the client of a page to `@oncall` in this state.
+fn hear_page(alice: &mut TestClient, state: &str) {
+    let page = json!({"room": "lobby", "id": recent().id, "from": "bob", "text": "DiskFull",
+        "people": [named("alice")], "since": recent().ts, "state": state, "round": 0});
+    alice.hear(json!({"type": "urgent_messages", "messages": [page]}));
+}
+
+#[test]
+fn an_open_page_survives_a_start_without_a_server_and_can_be_acknowledged() {
+    let mut before = with_copy(None);
+    hear_page(&mut before, "open");
+    let mut alice = restarted(&before);
+    alice.sees("URGENT DiskFull");
+    alice.submit("/ack");
+    alice.does_not_see("URGENT");
+    alice.sees("your acknowledgement is not sent yet");
+    alice.online("n1");
+    assert_eq!(json!(alice.sent_writes())[0]["emoji"], "✅");
+}
+
+#[test]
+fn a_page_leaves_the_copy_when_it_ends_or_its_room_is_lost() {
+    let causes: [fn(&mut TestClient); 2] = [
+        |alice| hear_page(alice, "acknowledged"),
+        |alice| alice.hear(json!({"type": "expelled", "room": "lobby"})),
+    ];
+    for cause in causes {
+        let mut before = with_copy(None);
+        hear_page(&mut before, "open");
+        cause(&mut before);
+        restarted(&before).does_not_see("URGENT");
+    }
+}

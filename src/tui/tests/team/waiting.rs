@@ -1,0 +1,114 @@
+//! Walks all kinds of entries of the outbox, and checks that the screen shows each as waiting. Also tests edits that
+//! cannot be sent as they are.
+
+use super::*;
+use crate::model::device_settings::FollowUpKind;
+use crate::model::event::{OutboxChange, OutboxContent};
+
+/// The lines that the user types without a connection, and what the screen then shows.
+const CASES: [(&[&str], &str); 10] = [
+    (&["hello"], "hello … sending"),
+    (&["/edit ours"], "ours … changing"),
+    (&["/delete"], "mine … deleting"),
+    (&["/react 👍"], "the plan … adding 👍"),
+    (&["/react 👍"], "👍 alice"),
+    (&["/react 👍", "/react 👍"], "the plan … removing 👍"),
+    (&["/topic tea"], "#lobby  … changing to: tea"),
+    (&["/urgent @bob help"], "… sending … nobody is paged yet"),
+    (
+        &["/thread", "/also done"],
+        "… sending … not in the room yet",
+    ),
+    (&["/remind 1h tea"], "… sending … no reminder yet"),
+];
+
+const KINDS: usize = 8;
+
+/// Numbers the kinds of everything that waits. A new kind does not compile until it has a number, and so a case.
+fn waiting_kinds(alice: &TestClient) -> Vec<usize> {
+    let entries = alice
+        .state
+        .outbox
+        .entries
+        .iter()
+        .map(|own| match &own.what {
+            OutboxContent::Message { .. } => 0,
+            OutboxContent::Change { change } => match change {
+                OutboxChange::Edit { .. } => 1,
+                OutboxChange::Delete { .. } => 2,
+                OutboxChange::React { .. } => 3,
+                OutboxChange::Topic { .. } => 4,
+            },
+        });
+    let follow_ups = alice.state.device.follow_ups.iter();
+    let follow_ups = follow_ups.map(|follow_up| match follow_up.kind {
+        FollowUpKind::Urgent => 5,
+        FollowUpKind::Broadcast => 6,
+        FollowUpKind::Reminder(_) => KINDS - 1,
+    });
+    entries.chain(follow_ups).collect()
+}
+
+fn mine() -> Message {
+    message(1, "alice", "mine")
+}
+
+fn with_two_messages() -> TestClient {
+    let mut alice = in_lobby(vec![mine(), message(2, "bob", "the plan")]);
+    alice.state.me.as_mut().unwrap().member = true;
+    alice
+}
+
+#[test]
+fn everything_that_waits_is_shown_as_waiting() {
+    let mut kinds = std::collections::BTreeSet::new();
+    for (lines, shown) in CASES {
+        let mut alice = with_two_messages();
+        alice.offline();
+        for line in lines {
+            alice.submit(line);
+        }
+        alice.sees(shown);
+        kinds.extend(waiting_kinds(&alice));
+    }
+    assert_eq!(kinds, (0..KINDS).collect());
+}
+
+#[test]
+fn a_change_is_drawn_at_once_and_labelled_only_when_the_node_is_slow() {
+    let mut alice = with_two_messages();
+    alice.submit("/react 👍");
+    alice.sees("👍 alice");
+    alice.does_not_see("adding");
+    alice.wait(1);
+    alice.sees("… adding 👍");
+    alice.submit("/react 👍");
+    alice.does_not_see("👍 alice");
+    alice.wait(1);
+    alice.does_not_see("adding");
+}
+
+#[test]
+fn an_emptied_edit_is_explained() {
+    let mut alice = with_two_messages();
+    alice.press(KeyCode::Up);
+    alice.ctrl('u');
+    alice.press(KeyCode::Enter);
+    assert!(alice.flash().starts_with("a message cannot be empty"));
+    assert_eq!(alice.sent_writes(), []);
+}
+
+#[test]
+fn an_edit_asks_before_it_overwrites_each_newer_text() {
+    let mut alice = with_two_messages();
+    alice.press(KeyCode::Up);
+    alice.type_text(" too");
+    for (seq, text) in [(8, "from the phone"), (9, "from the tablet")] {
+        alice.hear(update(&mine(), seq, "text", json!(text)));
+        alice.press(KeyCode::Enter);
+        assert!(alice.flash().contains("edited elsewhere"));
+        assert_eq!(alice.sent_writes(), []);
+    }
+    alice.press(KeyCode::Enter);
+    assert_eq!(json!(alice.sent_writes())[0]["text"], "mine too");
+}
