@@ -5,7 +5,7 @@ use std::fmt::Write;
 
 use chat_protocol::server::Message;
 use chat_protocol::text::{clean, clean_to_edit};
-use chat_protocol::{ServerFrame, outgoing_text};
+use chat_protocol::{ServerFrame, Ts, outgoing_text};
 use jiff::ZonedDateTime;
 use jiff::civil::Date;
 
@@ -34,7 +34,7 @@ impl Transcript {
     /// Returns a line such as `12:04 alice: hello`. The date comes before the time if the message is not from today, or
     /// not from the same day as the previous message.
     pub(crate) fn format_message(&mut self, message: &Message, now: &ZonedDateTime) -> String {
-        let time = self.format_time(message, now);
+        let time = self.format_time(message.ts, now);
         let indented = |text: &str| clean_to_edit(text).replace('\n', &format!("\n{INDENT}"));
         let text = match message.text.as_deref() {
             // A code block starts on a new line, so that its first line stays aligned with the others.
@@ -50,8 +50,20 @@ impl Transcript {
         format!("{time} {from}:{text}{edited}{late}\n")
     }
 
-    fn format_time(&mut self, message: &Message, now: &ZonedDateTime) -> String {
-        let Some(moment) = message.ts.in_zone(now.time_zone()) else {
+    /// Returns one line in the form of a message.
+    pub(crate) fn format_line(
+        &mut self,
+        ts: Ts,
+        from: &str,
+        text: &str,
+        now: &ZonedDateTime,
+    ) -> String {
+        let time = self.format_time(ts, now);
+        format!("{time} {}: {}\n", clean(from, false), clean(text, false))
+    }
+
+    fn format_time(&mut self, ts: Ts, now: &ZonedDateTime) -> String {
+        let Some(moment) = ts.in_zone(now.time_zone()) else {
             return "--:--".to_owned();
         };
         let day = moment.date();

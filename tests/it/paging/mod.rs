@@ -8,4 +8,5 @@ mod monitors;
 mod on_call;
 pub mod on_call_team;
 mod page_commands;
+mod tail;
 pub mod urgent;

@@ -71,8 +71,8 @@ impl TailDedup {
         self.unprinted(vec![message])
     }
 
-    /// Takes an update of a message, such as an edit. `chat tail` does not print updates, but each one advances the
-    /// position from which the client resumes after a reconnect.
+    /// Takes an update of a message, such as an edit. It is no new message, but it advances the position from which
+    /// the client resumes after a reconnect.
     pub(super) fn take_update(&mut self, update: &MessageUpdate) {
         self.held.take_live(&update.origin, update.seq, update.ts);
     }

@@ -1,6 +1,7 @@
 //! `chat tail`: prints a room's newest messages, and with `--follow` all later ones.
 
 mod dedup;
+mod state_changes;
 
 use std::fs::File;
 use std::os::fd::AsFd;
@@ -11,15 +12,17 @@ use chat_client::ClientEvent;
 use chat_protocol::files::FileMessage;
 use chat_protocol::limits::HISTORY_MAX;
 use chat_protocol::server::Message;
-use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, RoomRef, ServerFrame, request};
+use chat_protocol::{ClientFrame, ErrorCode, HistoryRange, RoomRef, ServerFrame, answer, request};
 use chat_tui::LocalZone;
 use clap::Args;
-use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use jiff::{Timestamp, ZonedDateTime};
 
 use self::dedup::TailDedup;
+use self::state_changes::{StateChange, StateChanges};
 use super::send::recipient;
 use crate::cli::connection::asking::Ask;
+use crate::cli::connection::context::now;
 use crate::cli::connection::script_client::{ScriptClient, SignIn, is_answer};
 use crate::cli::output::message_format::{self, Transcript};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
@@ -52,7 +55,7 @@ pub struct Tail {
     /// Number of messages
     #[arg(short = 'n', long, value_name = "COUNT", default_value_t = 50)]
     pub lines: usize,
-    /// Keep printing new messages; switch to another node if the current one fails
+    /// Keep printing new messages, and as text also the state of alerts and pages; switch to another node if the current one fails
     #[arg(short = 'f', long)]
     pub follow: bool,
     #[command(flatten)]
@@ -114,6 +117,7 @@ pub(crate) async fn print_room(
         .client
         .join(args.room.clone(), Some(limit))
         .map_err(failure)?;
+    let mut output = TailPrinter::new(args.json, public_url);
     let mut dedup = TailDedup::default();
     let mut name = args.room.clone();
     let (backlog, live) = load_backlog(&mut script, args.lines, &mut name, &mut dedup).await?;
@@ -121,9 +125,9 @@ pub(crate) async fn print_room(
     if let Some(notice) = new_room {
         print_notice(PROGRAM, &notice);
     }
-    let mut output = TailPrinter::new(args.json, public_url);
     let mut reader_gone = !output.print(&dedup.unprinted(backlog))?;
     if args.follow {
+        output.watch_pages(&script)?;
         ready.notify(&ServingInfo {
             program: PROGRAM,
             ..ServingInfo::default()
@@ -134,8 +138,18 @@ pub(crate) async fn print_room(
         }
         let mut outage = Outage::default();
         while !reader_gone && !script.stop.is_cancelled() {
-            let messages = next_messages(&mut script, &mut name, &mut dedup, &mut outage).await?;
-            reader_gone = !output.print(&messages)?;
+            let event = match script.next_event().await {
+                Ok(event) => event,
+                // Ctrl-C is the normal way to end `--follow`.
+                Err(_) if script.stop.is_cancelled() => break,
+                Err(stop) => return Err(stop),
+            };
+            if let ClientEvent::Online { .. } = event {
+                output.watch_pages(&script)?;
+            }
+            let changes = state_changes(&event, &name, &mut output.changes);
+            let messages = new_messages(event, &mut name, &mut dedup, &mut outage)?;
+            reader_gone = !output.print(&messages)? || !output.print_changes(&changes)?;
         }
     }
     script.client.close().await;
@@ -246,19 +260,45 @@ async fn load_backlog(
     }
 }
 
-/// Waits for the next event, and returns the messages to print.
-async fn next_messages(
-    script: &mut ScriptClient,
+/// Returns the changes of alerts and pages that an event brings.
+fn state_changes(
+    event: &ClientEvent,
+    name: &RoomRef,
+    changes: &mut StateChanges,
+) -> Vec<StateChange> {
+    let ClientEvent::Frame(response) = event else {
+        return Vec::new();
+    };
+    let (messages, updates) = match &response.frame {
+        ServerFrame::MessageUpdate(update) => (&[][..], std::slice::from_ref(update)),
+        ServerFrame::Room(room) => (&room.messages[..], &room.updates[..]),
+        ServerFrame::History(page) => (&page.messages[..], &page.updates[..]),
+        frame => {
+            let answer = frame.clone().into_answer::<answer::UrgentMessages>();
+            let pages = answer.iter().flat_map(|answer| &answer.messages);
+            return pages
+                .filter(|page| is_tailed_room(name, &page.room))
+                .filter_map(|page| changes.take_page(page, now()))
+                .collect();
+        }
+    };
+    let mut found = Vec::new();
+    for message in messages {
+        found.extend(changes.take_repeated(message));
+    }
+    for update in updates {
+        found.extend(changes.take_update(update));
+    }
+    found
+}
+
+/// Returns the messages to print after an event.
+fn new_messages(
+    event: ClientEvent,
     name: &mut RoomRef,
     dedup: &mut TailDedup,
     outage: &mut Outage,
 ) -> Result<Vec<Message>, ExitError> {
-    let event = match script.next_event().await {
-        Ok(event) => event,
-        // Ctrl-C is the normal way to end `--follow`.
-        Err(_) if script.stop.is_cancelled() => return Ok(Vec::new()),
-        Err(stop) => return Err(stop),
-    };
     Ok(match event {
         ClientEvent::Frame(response) => match response.frame {
             ServerFrame::NewMessage(m) if is_tailed_room(name, &m.room) => dedup.take_live(m),
@@ -309,6 +349,7 @@ struct TailPrinter {
     public_url: Option<String>,
     local_zone: LocalZone,
     zone: TimeZone,
+    changes: StateChanges,
 }
 
 impl TailPrinter {
@@ -321,7 +362,17 @@ impl TailPrinter {
             public_url,
             local_zone: LocalZone::new(),
             zone: TimeZone::UTC,
+            changes: StateChanges::new(now()),
         }
+    }
+
+    /// After this request, a node reports each change of a page. It refuses an app, which then sees none.
+    fn watch_pages(&self, script: &ScriptClient) -> Result<(), ExitError> {
+        if self.transcript.is_some() {
+            let request = request::UrgentMessages::default();
+            script.client.ask(request).map_err(failure)?;
+        }
+        Ok(())
     }
 
     /// Prints messages. Returns false when the reader has closed the pipe, as `head` does.
@@ -329,25 +380,42 @@ impl TailPrinter {
         if messages.is_empty() {
             return Ok(true);
         }
-        let text: String = match &mut self.transcript {
-            Some(transcript) => {
-                if let Some(zone) = self.local_zone.take_change() {
-                    self.zone = zone;
-                }
-                let now = Timestamp::now().to_zoned_datetime(self.zone.clone());
-                let lines = messages.iter();
-                lines
-                    .map(|message| {
-                        transcript.format_message(
-                            &with_public_url(message, self.public_url.as_deref()),
-                            &now,
-                        )
-                    })
-                    .collect()
-            }
-            None => messages.iter().map(message_format::json_line).collect(),
+        let now = self.local_time();
+        let Some(transcript) = &mut self.transcript else {
+            return print_output(&String::from_iter(
+                messages.iter().map(message_format::json_line),
+            ));
         };
+        let mut text = String::new();
+        for message in messages {
+            self.changes.note_printed(message);
+            let message = with_public_url(message, self.public_url.as_deref());
+            text += &transcript.format_message(&message, &now);
+        }
         print_output(&text)
+    }
+
+    /// Like [`TailPrinter::print`]. JSON has only new messages, because programs act on each line.
+    fn print_changes(&mut self, changes: &[StateChange]) -> Result<bool, ExitError> {
+        if changes.is_empty() {
+            return Ok(true);
+        }
+        let now = self.local_time();
+        let Some(transcript) = &mut self.transcript else {
+            return Ok(true);
+        };
+        let lines = changes.iter().map(|change| {
+            let text = format!("{} ({})", change.text, change.note);
+            transcript.format_line(change.ts, &change.from, &text, &now)
+        });
+        print_output(&String::from_iter(lines))
+    }
+
+    fn local_time(&mut self) -> ZonedDateTime {
+        if let Some(zone) = self.local_zone.take_change() {
+            self.zone = zone;
+        }
+        Timestamp::now().to_zoned_datetime(self.zone.clone())
     }
 }
 
