@@ -92,6 +92,7 @@ test("empty and foreign servers cost no copy and no sign-in, and get no message"
 test("a monitor whose user has gone to the chat keeps their messages from an empty server", async ({ browser, on_end }) => {
   const { team, terminal, open_terminal, replace_servers } = await in_terminal(browser, on_end);
   await quit(terminal);
+  team.people("user", "role", "ann", "owner");
   const monitor = open_terminal("--monitor");
   await monitor.shows("F2");
   monitor.press("F2");

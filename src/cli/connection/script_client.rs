@@ -44,9 +44,10 @@ pub(crate) enum SignIn {
     Exact,
     /// Like `Brief`, but as an app: a script with its own name, and with its token in this file.
     App(PathBuf),
-    /// Like `Brief`, with the rights of an administrator on the OS user's nodes. It accepts any name.
-    Admin,
-    /// Like `Admin`, but without any notice about the session's token.
+    /// Like `Brief`, with the rights of an administrator on the OS user's nodes, and elsewhere those of the saved
+    /// account. It accepts any name.
+    Monitor,
+    /// Like `Monitor`, but only as an administrator of the node, and without any notice about the session's token.
     UnseenAdmin,
     /// Like `Brief`, but only as the user of an SSH key's token, and never as a new guest.
     SshKey,
@@ -61,9 +62,9 @@ impl SignIn {
         !matches!(self, SignIn::Brief | SignIn::Exact)
     }
 
-    /// Returns whether the session's rights come from the operator's token, whoever its user is.
+    /// Returns whether the session sends the operator's token, whose rights hold whoever its user is.
     fn is_admin(&self) -> bool {
-        matches!(self, SignIn::Admin | SignIn::UnseenAdmin)
+        matches!(self, SignIn::Monitor | SignIn::UnseenAdmin)
     }
 }
 
@@ -137,7 +138,7 @@ impl ScriptClient {
         }
         search.identity = Some(identity.clone());
         let admin = match sign_in {
-            SignIn::Admin | SignIn::UnseenAdmin => local_nodes::admin_tokens(),
+            SignIn::Monitor | SignIn::UnseenAdmin => local_nodes::admin_tokens(),
             SignIn::Brief | SignIn::Exact | SignIn::App(_) | SignIn::SshKey | SignIn::Member => {
                 BTreeMap::new()
             }
@@ -282,6 +283,10 @@ impl ScriptClient {
             .map(drop)
     }
 
+    pub(crate) fn is_app(&self) -> bool {
+        matches!(self.sign_in, SignIn::App(_))
+    }
+
     /// Returns whether a signal has arrived. If so, the client can be used again, for a last message.
     pub(crate) fn take_interruption(&mut self) -> bool {
         let is_interrupted = self.stop.is_cancelled();
@@ -337,7 +342,7 @@ impl ScriptClient {
                     return Err(name_taken(&self.identity.name));
                 }
                 self.save_session(session)?;
-                if self.sign_in.is_admin() && session.role != Role::Admin {
+                if self.sign_in == SignIn::UnseenAdmin && session.role != Role::Admin {
                     return Err(failure(format!("{}: {NOT_ADMIN_TEXT}", session.node)));
                 }
             }

@@ -9,6 +9,8 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
+use crate::support::fixture::ChatBuilder;
+use crate::support::people::PASSWORD;
 use crate::support::programs::{DEADLINE, RunningProgram, Workspace, pause_between_runs};
 use crate::support::terminal::{HomeDir, Terminal};
 
@@ -113,6 +115,33 @@ fn a_user_without_administrator_rights_gets_one_clear_error_line() {
     space
         .run("chat-tui", &nobody)
         .assert_error(1, &["127.0.0.1:1"]);
+}
+
+#[tokio::test]
+async fn on_a_laptop_the_monitor_uses_the_saved_sign_in_which_must_be_an_owners() {
+    let builder = ChatBuilder::default().bridge(&[]);
+    let builder = builder.owner("olga", &[]).member("bo", &[]);
+    let (chat, [_olga, _bo]) = builder.start_with_people().await;
+    let monitor_as = |name: &str| {
+        let laptop = Workspace::new();
+        let login = ["login", &chat.url(), "--name", name];
+        laptop.run_with("chat", &login, PASSWORD).assert_success();
+        laptop.run("chat", &["monitor", "--once", "--json"])
+    };
+    let update: Value = serde_json::from_str(&monitor_as("olga").assert_success()).unwrap();
+    assert!(update["nodes"][0]["cpu_percent"].is_number(), "{update}");
+    monitor_as("bo").assert_error(1, &["owners and operators", "bo is neither"]);
+}
+
+#[test]
+fn a_refused_pane_says_why_and_exits() {
+    let space = Workspace::new();
+    let node = space.node("n1", &[]);
+    let home = HomeDir::new();
+    let arguments = ["--name", "alice", "--node", &node.address(), "--monitor"].map(str::to_owned);
+    let mut terminal = Terminal::run(&home, &arguments, (80, 24), &[]);
+    terminal.wait_for_output("the monitor is for owners and operators");
+    assert_eq!(terminal.wait_exit().exit_code(), 1);
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! `chat-tui`: finds the user's identity and the nodes, and starts the terminal client.
 
+mod monitor_access;
 mod monitor_output;
 pub(crate) mod options;
 pub(super) mod state_files;
@@ -32,6 +33,10 @@ pub(crate) async fn run(
     }
     let keys = check_terminal_and_keys(args)?;
     let earlier = node_choice::usual_nodes();
+    // A link's code signs in as somebody else.
+    if args.monitor && ticket.is_none() {
+        monitor_access::check_before_pane(&args.person).await?;
+    }
     let mut search = node_choice::choose_nodes(&args.person.node).await;
     // Determines the user's name first, because the paths of the saved files contain it.
     let name = match args

@@ -10,6 +10,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use tokio::time::{Instant, timeout, timeout_at};
 
+use super::monitor_access;
 use super::options::Tui;
 use crate::cli::connection::script_client::{ScriptClient, SignIn};
 use crate::cli::output::message_format;
@@ -32,7 +33,7 @@ const RETRY_DELAY_MAX: Duration = Duration::from_secs(3600);
 const ONCE_TIMEOUT: Timer = Timer("monitor-once", Duration::from_secs(15));
 
 pub(crate) async fn run(args: &Tui) -> Result<(), ExitError> {
-    let mut script = ScriptClient::connect(PROGRAM, &args.person, SignIn::Admin).await?;
+    let mut script = ScriptClient::connect(PROGRAM, &args.person, SignIn::Monitor).await?;
     let watched = if args.once {
         let mut refused = None;
         let watching = print_updates(&mut script, args, &mut refused);
@@ -78,6 +79,7 @@ async fn print_updates(
         };
         match event {
             ClientEvent::Online { session, .. } => {
+                monitor_access::check_session(&session)?;
                 node = session.node;
                 again_at = None;
                 dialled = None;
@@ -113,6 +115,7 @@ async fn print_updates(
                     }
                     _ => continue,
                 };
+                monitor_access::check_stats(&script.session().await?.1, &stats)?;
                 let arrived = now();
                 if let Some(health) = script.health().await? {
                     cluster.set_health(arrived, health);
