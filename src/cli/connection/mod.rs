@@ -16,3 +16,4 @@ pub(super) mod requests;
 mod room_lookup;
 pub(super) mod script_client;
 pub(super) mod target;
+pub(super) mod trial_check;

@@ -114,18 +114,37 @@ pub(crate) fn only_account() -> Option<ChatName> {
         return None;
     };
     let addresses = chat.signed_in_at.clone();
-    let files = chat.tokens.iter().filter_map(|token| token.file.as_deref());
-    let mut users =
-        Vec::from_iter(files.filter_map(|file| UserName::parse(file.split('@').next()?).ok()));
-    users.retain(|user| {
-        SavedIdentity::find(Some(user.clone()), &addresses).is_member_at(&addresses)
-    });
-    let [user] = users.try_into().ok()?;
+    let [user] = members_of(chat).try_into().ok()?;
     Some(ChatName {
         name: addresses.first()?.clone(),
         user,
         addresses,
     })
+}
+
+/// Returns the options that choose a chat in which the user has an account, other than the chat at this address.
+pub(crate) fn option_for_account_elsewhere(address: &str) -> Option<String> {
+    let mut chats = KnownChats::read(&dirs::state_dir().ok()?);
+    if let Some(at) = chats.last_at(address) {
+        chats.0.remove(at);
+    }
+    chats.0.iter().find_map(|chat| {
+        let user = members_of(chat).into_iter().next()?;
+        Some(match chat.names.iter().find(|name| name.user == user) {
+            Some(named) => format!("--chat {}", named.name),
+            None => format!("--node {} --name {user}", chat.signed_in_at.first()?),
+        })
+    })
+}
+
+/// Returns the names under which sign-ins of this chat's members are saved.
+fn members_of(chat: &KnownChat) -> Vec<UserName> {
+    let addresses = &chat.signed_in_at;
+    let files = chat.tokens.iter().filter_map(|token| token.file.as_deref());
+    files
+        .filter_map(|file| UserName::parse(file.split('@').next()?).ok())
+        .filter(|user| SavedIdentity::find(Some(user.clone()), addresses).is_member_at(addresses))
+        .collect()
 }
 
 /// Returns a named chat with a saved account at these nodes. If the terminal client has signed in with `--name`, commands

@@ -7,3 +7,4 @@ mod report_recipes;
 mod scripts;
 mod send;
 mod shared_name;
+mod trial_and_team;

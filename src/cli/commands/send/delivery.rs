@@ -130,6 +130,23 @@ pub(crate) async fn store(
     in_time.map_err(|_| timeout_error(&course))?
 }
 
+/// Writes an edit or a reaction, and waits without a time limit until a node has stored it.
+pub(crate) async fn store_change(
+    script: &mut ScriptClient,
+    change: ClientFrame,
+) -> Result<(), ExitError> {
+    let written = script.client.write(change).map_err(failure)?;
+    loop {
+        match script.next_event().await? {
+            ClientEvent::Done { nonce, .. } if nonce == written => return Ok(()),
+            ClientEvent::Failed { nonce, error } if nonce == written => {
+                return Err(failure(error.message));
+            }
+            _ => {}
+        }
+    }
+}
+
 /// The messages are stored, so a node that is too slow for this question is no failure.
 pub(crate) async fn report_uncalled(
     script: &mut ScriptClient,

@@ -20,12 +20,13 @@ use encoding_rs::Encoding;
 use serde_json::json;
 use tokio::time::timeout;
 
-pub(crate) use self::delivery::{Outgoing, deliver, report_uncalled, store};
+pub(crate) use self::delivery::{Outgoing, deliver, report_uncalled, store, store_change};
 pub(crate) use self::texts::{guard_bots, into_messages};
 use self::texts::{is_markdown, read_text};
 use crate::cli::connection::asking::Ask;
 use crate::cli::connection::requests::parse_message;
 use crate::cli::connection::script_client::{ScriptClient, SignIn};
+use crate::cli::connection::trial_check::check_not_meant_for_team;
 use crate::cli::process::exit_error::{
     ExitError, failure, print_notice, print_output, usage_error,
 };
@@ -138,6 +139,7 @@ pub(crate) async fn run(args: &Send) -> Result<(), ExitError> {
     let sign_in = args.token_file.clone().map_or(SignIn::Brief, SignIn::App);
     let mut script = ScriptClient::connect(PROGRAM, &args.person, sign_in).await?;
     script.outlast_restart().await?;
+    check_not_meant_for_team(&mut script, &args.person).await?;
     check_room(&mut script, &args.room, args.room_source).await?;
     if (!is_markdown(args) || texts.len() > 1)
         && texts
