@@ -2,6 +2,7 @@
 
 mod nonce;
 pub(super) mod question;
+mod status;
 pub(super) mod waiting;
 
 use std::io::stdout;
@@ -21,6 +22,7 @@ use self::question::{Kind, Question};
 use self::waiting::{Outcome, Verdict};
 use crate::cli::connection::context::Context;
 use crate::cli::connection::requests::parse_message;
+use crate::cli::connection::trial_check::check_not_meant_for_team;
 use crate::cli::output::message_format::escape_json;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
 use crate::cli::reading::options::AppToken;
@@ -83,6 +85,7 @@ pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitE
     let question = match (&asked.resume, &asked.room, &asked.question) {
         (Some(id), ..) => Question::resume(script, id, &asked.to).await?,
         (None, Some(room), Some(text)) => {
+            check_not_meant_for_team(script, &context.settings.person).await?;
             Question::post(script, room, text, &asked.to, kind, &mut warn).await?
         }
         (None, ..) => unreachable!("the parser requires both without --resume"),

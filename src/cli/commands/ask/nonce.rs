@@ -31,7 +31,7 @@ impl QuestionNonce {
         nonce(&format!(
             "{word}-{}-{}-{}",
             people.len(),
-            checksum(people),
+            people_checksum(people),
             random()
         ))
     }
@@ -52,7 +52,7 @@ impl QuestionNonce {
     }
 
     pub(super) fn is_for(&self, people: &BTreeSet<Uid>) -> bool {
-        self.checksum == checksum(people)
+        self.checksum == people_checksum(people)
     }
 }
 
@@ -66,14 +66,24 @@ pub(super) fn is_of_decision(nonce: &Nonce, question: &Nonce) -> bool {
     nonce.as_str().starts_with(&format!("{question}-end-"))
 }
 
-/// Returns the nonce of a reply that a question gets only once, however often it is resumed.
-pub(super) fn of_note(question: &Nonce, topic: &str) -> Nonce {
-    nonce(&format!("{question}-{topic}"))
+/// Returns the nonce of a reply that a question gets only once, however often it is resumed. It confirms the question's
+/// wording.
+pub(super) fn of_note(question: &Nonce, topic: &str, wording: &str) -> Nonce {
+    nonce(&format!("{question}-{topic}-{}", checksum(wording)))
 }
 
-fn checksum(people: &BTreeSet<Uid>) -> String {
-    let ids = Vec::from_iter(people.iter().map(Uid::as_str)).join(" ");
-    let digest = ring::digest::digest(&ring::digest::SHA256, ids.as_bytes());
+pub(super) fn is_of_note(nonce: &Nonce, question: &Nonce, wording: &str) -> bool {
+    let nonce = nonce.as_str();
+    nonce.starts_with(&format!("{question}-"))
+        && nonce.ends_with(&format!("-{}", checksum(wording)))
+}
+
+fn people_checksum(people: &BTreeSet<Uid>) -> String {
+    checksum(&Vec::from_iter(people.iter().map(Uid::as_str)).join(" "))
+}
+
+fn checksum(text: &str) -> String {
+    let digest = ring::digest::digest(&ring::digest::SHA256, text.as_bytes());
     HEXLOWER.encode(&digest.as_ref()[..6])
 }
 
@@ -83,5 +93,5 @@ fn random() -> String {
 }
 
 fn nonce(text: &str) -> Nonce {
-    Nonce::parse(text).expect("these nonces have at most 53 letters, digits and hyphens")
+    Nonce::parse(text).expect("these nonces have at most 55 letters, digits and hyphens")
 }

@@ -8,18 +8,19 @@
 //! that takes over needs all nodes, because any of them may have the only record of an earlier use.
 //!
 //! A question is an ordinary message. Its nonce says that it is one, and the nonce of a reply that its answer was used, so
-//! nothing else is stored.
+//! nothing else is stored. Its last line shows people whether a run still waits; see `status`.
 
 use std::collections::BTreeSet;
 
 use chat_protocol::accounts::UserRef;
-use chat_protocol::outgoing_text::messages;
 use chat_protocol::requests::NamedUser;
 use chat_protocol::text::clean_to_edit;
-use chat_protocol::{ClientFrame, ErrorCode, MessageId, RoomRef, Text, Uid, request};
+use chat_protocol::{ClientFrame, ErrorCode, MessageId, RoomRef, Uid, request};
+use tokio::time::timeout;
 
 use super::nonce::QuestionNonce;
-use super::waiting;
+use super::status::{self, Closed, Status};
+use super::waiting::{NO_NODE, read_thread};
 use crate::cli::commands::send;
 use crate::cli::connection::requests::{ask_in_time, enter, explain, fetch, find_message};
 use crate::cli::connection::script_client::ScriptClient;
@@ -40,6 +41,8 @@ pub(crate) struct Question {
     pub id: MessageId,
     pub(super) room: RoomRef,
     pub kind: Kind,
+    /// Its text without the status. An answer counts only for this text.
+    pub(super) wording: String,
     /// Only their answers count.
     pub people: Vec<NamedUser>,
     /// Whether another run may have reported its answer.
@@ -71,12 +74,20 @@ impl Question {
         }
         enter(script, room).await?;
         let people = who_can_answer(script, room, &to, warn).await?;
-        let text = addressed(&people, text, kind)?;
+        let wording = addressed(&people, text);
+        // An answer counts for one message, so all of the question has to be in it.
+        let text = Status::Waiting(kind)
+            .below(&wording)
+            .filter(|_| Status::all_fit_below(&wording))
+            .ok_or_else(|| {
+                failure("not asked: the question and its names do not fit into one message")
+            })?;
         let nonce = QuestionNonce::create(kind, &ids(&people));
         let question = Question {
             id: MessageId::new(&script.session().await?.1.uid, &nonce),
             room: room.clone(),
             kind,
+            wording: Status::split(text.as_str()).0.to_owned(),
             people,
             may_be_used: false,
         };
@@ -84,27 +95,40 @@ impl Question {
         // The client still sends the question after an interruption.
         question.check_not_interrupted(script).await?;
         stored?;
-        if kind == Kind::Approval {
-            question.offer_answers(script, true)?;
+        for reaction in question.offered_answers(true) {
+            script.client.write(reaction).map_err(failure)?;
         }
         send::report_uncalled(script, vec![question.id.clone()], warn).await;
         Ok(question)
     }
 
-    /// Adds or removes the sender's own 👍 and 👎. They are stored before any later message of the sender.
-    pub(super) fn offer_answers(&self, script: &ScriptClient, on: bool) -> Result<(), ExitError> {
-        for emoji in [APPROVE, REFUSE] {
-            let react = ClientFrame::React {
-                room: self.room.clone(),
-                id: self.id.clone(),
-                emoji: emoji.to_owned(),
-                on,
-                nonce: None,
-                after: None,
-            };
-            script.client.write(react).map_err(failure)?;
+    /// Returns the writes that make the question show this status, with 👍 and 👎 only while a run waits.
+    pub(super) fn changes_to(&self, status: Status, wording: &str) -> Vec<ClientFrame> {
+        let edit = status.below(wording).map(|text| ClientFrame::Edit {
+            room: self.room.clone(),
+            id: self.id.clone(),
+            text,
+            nonce: None,
+            after: None,
+        });
+        let is_waiting = matches!(status, Status::Waiting(_));
+        Vec::from_iter(edit.into_iter().chain(self.offered_answers(is_waiting)))
+    }
+
+    /// Returns the writes that add or remove the sender's own 👍 and 👎.
+    pub(super) fn offered_answers(&self, on: bool) -> Vec<ClientFrame> {
+        let react = |emoji: &str| ClientFrame::React {
+            room: self.room.clone(),
+            id: self.id.clone(),
+            emoji: emoji.to_owned(),
+            on,
+            nonce: None,
+            after: None,
+        };
+        match self.kind {
+            Kind::Approval => vec![react(APPROVE), react(REFUSE)],
+            Kind::Text => Vec::new(),
         }
-        Ok(())
     }
 
     /// Takes up the sender's own question again. `to` can only narrow the people who were asked.
@@ -118,16 +142,14 @@ impl Question {
         let nonce = QuestionNonce::parse(&message.nonce).filter(|_| message.uid == own);
         let nonce = nonce
             .ok_or_else(|| failure("that message is not a question that this sender has asked"))?;
-        if message.edited.is_some() {
-            return Err(failure(waiting::EDITED));
-        }
         enter(script, &room).await?;
-        let names = message
-            .text
-            .as_deref()
-            .unwrap_or_default()
-            .split_whitespace()
-            .take(nonce.people_count);
+        let (wording, _) = Status::split(message.text.as_deref().unwrap_or_default());
+        if message.edited.is_some() {
+            let thread = timeout(send::SEND_TIMEOUT, read_thread(script, &room, id)).await;
+            let thread = thread.map_err(|_| failure(NO_NODE))??;
+            status::check_open(&message, &thread, wording).map_err(Closed::error)?;
+        }
+        let names = wording.split_whitespace().take(nonce.people_count);
         let users = names
             .filter_map(|name| UserRef::parse(name.trim_start_matches('@')).ok())
             .collect();
@@ -156,6 +178,7 @@ impl Question {
             id: id.clone(),
             room,
             kind: nonce.kind,
+            wording: wording.to_owned(),
             people,
             may_be_used: true,
         })
@@ -229,25 +252,13 @@ async fn who_can_answer(
     Ok(people)
 }
 
-/// An answer counts for one message, so all of the question has to be in it.
-fn addressed(people: &[NamedUser], question: &str, kind: Kind) -> Result<Text, ExitError> {
+fn addressed(people: &[NamedUser], question: &str) -> String {
     let mentions =
         Vec::from_iter(people.iter().map(|person| format!("@{}", person.name))).join(" ");
     let question = question.trim();
     // A block of Markdown, such as code, has to begin a line.
     let separator = if question.contains('\n') { '\n' } else { ' ' };
-    let how_to_answer = match kind {
-        Kind::Approval => "To approve or refuse, choose one of the two reactions.",
-        Kind::Text => "To answer, reply in the thread.",
-    };
-    match <[Text; 1]>::try_from(messages(&format!(
-        "{mentions}{separator}{question}\n\n_{how_to_answer}_"
-    ))) {
-        Ok([text]) => Ok(text),
-        Err(_) => Err(failure(
-            "not asked: the question and its names do not fit into one message",
-        )),
-    }
+    format!("{mentions}{separator}{question}")
 }
 
 fn ids(people: &[NamedUser]) -> BTreeSet<Uid> {

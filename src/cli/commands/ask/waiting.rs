@@ -5,11 +5,12 @@ use std::time::Duration;
 use chat_protocol::accounts::UserRef;
 use chat_protocol::requests::Reaction;
 use chat_protocol::server::Message;
-use chat_protocol::{ErrorCode, MessageId, Nonce, Refusal, Text, request};
+use chat_protocol::{ClientFrame, ErrorCode, MessageId, Nonce, Refusal, RoomRef, Text, request};
 use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::nonce;
 use super::question::{APPROVE, Kind, Question, REFUSE};
+use super::status::{self, Closed, Status};
 use crate::cli::commands::send;
 use crate::cli::connection::asking::{Ask, Asked};
 use crate::cli::connection::requests::{ask_patiently, enter, explain};
@@ -17,16 +18,13 @@ use crate::cli::connection::script_client::ScriptClient;
 use crate::cli::process::exit_error::{ExitError, failure};
 use crate::cli::reading::printed_text;
 
-pub(super) const EDITED: &str = "the question was edited, so no answer counts for it; ask again";
-const USED: &str =
-    "the answer to this question was reported already, and counts only once; ask again";
 const IN_DOUBT: &str = "cannot tell whether the approval was used, because";
-const NO_NODE: &str = "no node answers any more";
+pub(super) const NO_NODE: &str = "no node answers any more";
 
 /// Reading again needs no record of the events that a failover has skipped.
 const READ_INTERVAL: Duration = Duration::from_millis(500);
 
-/// The time for a reply that decides nothing, and for the last reading of a thread.
+/// The time for a reply or a status that decides nothing, and for the last reading of a thread.
 const NOTE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// A node waits some seconds for the others each time. The second attempt covers a node that was busy or restarting.
@@ -49,9 +47,16 @@ pub(crate) enum Verdict {
     Unanswered,
 }
 
+/// The state of a question for which an answer can still count.
+struct Reading {
+    outcome: Outcome,
+    /// Whether the question tells people how to answer.
+    shows_waiting: bool,
+}
+
 impl Question {
-    /// Waits for an answer until the deadline, and adds it to the thread. If the script is stopped meanwhile, the thread
-    /// says that instead.
+    /// Waits for an answer until the deadline, and shows it in the question and its thread. If the script is stopped or
+    /// fails meanwhile, they say that instead.
     pub(crate) async fn await_outcome(
         &self,
         script: &mut ScriptClient,
@@ -59,10 +64,16 @@ impl Question {
     ) -> Result<Outcome, ExitError> {
         let waited = self.wait(script, deadline).await;
         self.check_not_interrupted(script).await?;
+        if waited.is_err() {
+            self.report_end_of_waiting(script).await;
+        }
         let outcome = waited?;
         match outcome.verdict {
             Verdict::Approved | Verdict::Refused => self.report_decision(script, &outcome).await?,
-            Verdict::Replied => self.note(script, "read", &outcome.summary()).await,
+            Verdict::Replied => {
+                self.pause(script, Status::Answered, "read", &outcome.summary())
+                    .await
+            }
             Verdict::Unanswered => {}
         }
         Ok(outcome)
@@ -70,15 +81,17 @@ impl Question {
 
     /// Tells the asked people that an answer would come too late, unless the sender resumes.
     pub(crate) async fn report_end_of_waiting(&self, script: &mut ScriptClient) {
+        // The status must not replace that of a run which has used an answer meanwhile.
+        let Ok(Ok(Some(_))) = timeout(NOTE_TIMEOUT, self.read_answer(script)).await else {
+            return;
+        };
         let text = "The script has stopped waiting. An answer now counts only if it is resumed.";
-        self.note(script, "late", text).await;
+        self.pause(script, Status::Stopped, "late", text).await;
     }
 
-    /// Like [`Question::report_end_of_waiting`], on another connection than the one that has waited. Fails if no
-    /// answer can count any more.
+    /// Like [`Question::report_end_of_waiting`], on another connection than the one that has waited.
     pub(crate) async fn abandon(&self, script: &mut ScriptClient) -> Result<(), ExitError> {
         enter(script, &self.room).await?;
-        self.read_answer(script).await?;
         self.report_end_of_waiting(script).await;
         Ok(())
     }
@@ -112,9 +125,16 @@ impl Question {
             replies: Vec::new(),
         };
         while outcome.verdict == Verdict::Unanswered && Instant::now() < deadline {
-            match timeout_at(deadline + NOTE_TIMEOUT, self.read_answer(script)).await {
-                Ok(read) => outcome = read?.unwrap_or(outcome),
-                Err(_) => break,
+            let Ok(read) = timeout_at(deadline + NOTE_TIMEOUT, self.read_answer(script)).await
+            else {
+                break;
+            };
+            if let Some(reading) = read? {
+                outcome = reading.outcome;
+                if outcome.verdict == Verdict::Unanswered && !reading.shows_waiting {
+                    let changes = self.changes_to(Status::Waiting(self.kind), &self.wording);
+                    self.show(script, changes).await;
+                }
             }
             if outcome.verdict == Verdict::Approved && self.may_be_used {
                 outcome = self.read_again_after_sync(script).await?;
@@ -140,13 +160,15 @@ impl Question {
             Err(refusal) => return Err(in_doubt(&refusal.message)),
         }
         match timeout(send::SEND_TIMEOUT, self.read_answer(script)).await {
-            Ok(read) => read?.ok_or_else(|| in_doubt("this node lacks the question")),
+            Ok(read) => read?
+                .map(|reading| reading.outcome)
+                .ok_or_else(|| in_doubt("this node lacks the question")),
             Err(_) => Err(in_doubt(NO_NODE)),
         }
     }
 
     /// Returns `None` if this node cannot tell.
-    async fn read_answer(&self, script: &mut ScriptClient) -> Result<Option<Outcome>, ExitError> {
+    async fn read_answer(&self, script: &mut ScriptClient) -> Result<Option<Reading>, ExitError> {
         // The reactions come first, so that an edit which precedes one of them is seen.
         let users = self
             .people
@@ -164,24 +186,21 @@ impl Question {
         };
         let is_own = |reaction: &Reaction| reaction.user.uid == self.id.uid();
         let (offered, reactions): (Vec<_>, Vec<_>) = reactions.into_iter().partition(is_own);
-        let was_closed = self.kind == Kind::Approval && self.may_be_used && offered.is_empty();
-        let thread = self.read_thread(script).await?;
+        let thread = read_thread(script, &self.room, &self.id).await?;
         let Some(question) = thread.iter().find(|message| message.id == self.id) else {
             return Ok(None);
         };
-        if question.deleted {
-            return Err(failure("the question was deleted"));
-        } else if question.edited.is_some() {
-            self.note(
-                script,
-                "edit",
-                "The question was edited, so no answer counts.",
-            )
-            .await;
-            return Err(failure(EDITED));
-        } else if was_closed || self.decisions(&thread).next().is_some() {
-            return Err(failure(USED));
+        if let Err(closed) = status::check_open(question, &thread, &self.wording) {
+            self.report_closed(script, question, closed).await;
+            return Err(closed.error());
         }
+        // Without the edit of its status, only the missing reactions may show that a run has used the answer.
+        let lacks_offer = self.kind == Kind::Approval && offered.is_empty();
+        if lacks_offer && self.may_be_used && question.edited.is_none() {
+            return Err(Closed::Used.error());
+        }
+        let (_, status) = Status::split(question.text.as_deref().unwrap_or_default());
+        let shows_waiting = question.edited.is_none() || status == Some(Status::Waiting(self.kind));
         let mut replies = thread;
         replies.retain(|reply| {
             !reply.deleted && self.people.iter().any(|person| person.uid == reply.uid)
@@ -191,32 +210,34 @@ impl Question {
             (Kind::Text, Some(first)) => (Verdict::Replied, vec![first.from.clone()]),
             (Kind::Text, None) => (Verdict::Unanswered, Vec::new()),
         };
-        Ok(Some(Outcome {
+        let outcome = Outcome {
             verdict,
             by,
             replies,
+        };
+        Ok(Some(Reading {
+            outcome,
+            shows_waiting,
         }))
     }
 
-    /// The thread is empty if this node lacks the question.
-    async fn read_thread(&self, script: &mut ScriptClient) -> Result<Vec<Message>, ExitError> {
-        let mut thread: Vec<Message> = Vec::new();
-        loop {
-            let after = thread.last().map(|message| message.ts);
-            let asked = request::Thread {
-                room: self.room.clone(),
-                id: self.id.clone(),
-                after,
-            };
-            let page = match ask_patiently(script, asked).await? {
-                Err(refusal) if refusal.code == ErrorCode::NoSuchMessage => return Ok(Vec::new()),
-                page => page.map_err(explain)?,
-            };
-            thread.extend(page.messages);
-            if !page.more {
-                return Ok(thread);
+    /// Ends a question that still looks open, although no answer counts for it.
+    async fn report_closed(&self, script: &mut ScriptClient, question: &Message, closed: Closed) {
+        let ended = match closed {
+            Closed::Deleted => return,
+            Closed::Used => Status::Void,
+            Closed::Edited => {
+                let text = "The question was edited, so no answer counts.";
+                self.note(script, "edit", text).await;
+                Status::Edited
             }
-        }
+        };
+        let changes = match Status::split(question.text.as_deref().unwrap_or_default()) {
+            (wording, Some(Status::Waiting(_))) => self.changes_to(ended, wording),
+            (_, Some(_)) => return,
+            (_, None) => self.offered_answers(false),
+        };
+        self.show(script, changes).await;
     }
 
     /// Returns the nonces of the replies that have reported an approval or a refusal.
@@ -244,12 +265,14 @@ impl Question {
                 let text =
                     "Several runs have waited for this answer. At most one of them has used it.";
                 self.note(script, "race", text).await;
-                Err(failure(USED))
+                Err(Closed::Used.error())
             }
             Err(error) => {
                 let text =
                     "The script has stopped before it could use this answer. It has to ask again.";
                 self.note(script, "lost", text).await;
+                self.show(script, self.changes_to(Status::Void, &self.wording))
+                    .await;
                 Err(error)
             }
         }
@@ -264,8 +287,15 @@ impl Question {
     ) -> Result<bool, ExitError> {
         let unused =
             |why: &str| failure(format!("the answer was not used, because {why}; ask again"));
-        // A moderator can delete the reply, but cannot bring these reactions back.
-        self.offer_answers(script, false)?;
+        let status = if outcome.verdict == Verdict::Approved {
+            Status::Approved
+        } else {
+            Status::Refused
+        };
+        // These are stored before the reply. A moderator can delete the reply, but cannot undo them.
+        for change in self.changes_to(status, &self.wording) {
+            script.client.write(change).map_err(failure)?;
+        }
         let own = nonce::of_decision(&self.id.nonce());
         self.reply(script, own.clone(), &outcome.summary()).await?;
         if outcome.verdict == Verdict::Approved && self.may_be_used {
@@ -273,14 +303,38 @@ impl Question {
                 .await?
                 .map_err(|refusal| unused(&refusal.message))?;
         }
-        let thread = timeout(send::SEND_TIMEOUT, self.read_thread(script)).await;
+        let thread = timeout(
+            send::SEND_TIMEOUT,
+            read_thread(script, &self.room, &self.id),
+        )
+        .await;
         let thread = thread.map_err(|_| unused(NO_NODE))??;
         Ok(!thread.is_empty() && self.decisions(&thread).all(|nonce| *nonce == own))
     }
 
-    async fn note(&self, script: &mut ScriptClient, topic: &str, text: &str) {
-        let nonce = nonce::of_note(&self.id.nonce(), topic);
-        let _ = timeout(NOTE_TIMEOUT, self.reply(script, nonce, text)).await;
+    /// Shows a status from which a later run can resume. Without the note, that run would take the edit for a new wording.
+    async fn pause(&self, script: &mut ScriptClient, status: Status, topic: &str, note: &str) {
+        if self.note(script, topic, note).await {
+            self.show(script, self.changes_to(status, &self.wording))
+                .await;
+        }
+    }
+
+    /// Stops at the first change that fails, because a question that has only lost its reactions counts as used.
+    async fn show(&self, script: &mut ScriptClient, changes: Vec<ClientFrame>) {
+        for change in changes {
+            let stored = timeout(NOTE_TIMEOUT, send::store_change(script, change)).await;
+            if !matches!(stored, Ok(Ok(()))) {
+                return;
+            }
+        }
+    }
+
+    /// Returns whether the reply is stored.
+    async fn note(&self, script: &mut ScriptClient, topic: &str, text: &str) -> bool {
+        let nonce = nonce::of_note(&self.id.nonce(), topic, &self.wording);
+        let stored = timeout(NOTE_TIMEOUT, self.reply(script, nonce, text)).await;
+        matches!(stored, Ok(Ok(())))
     }
 
     async fn reply(
@@ -314,6 +368,30 @@ impl Outcome {
             Verdict::Refused => format!("Refused by {by}."),
             Verdict::Replied => format!("Answered by {by}."),
             Verdict::Unanswered => "No answer.".to_owned(),
+        }
+    }
+}
+
+/// The thread is empty if this node lacks the question.
+pub(super) async fn read_thread(
+    script: &mut ScriptClient,
+    room: &RoomRef,
+    question: &MessageId,
+) -> Result<Vec<Message>, ExitError> {
+    let mut thread: Vec<Message> = Vec::new();
+    loop {
+        let asked = request::Thread {
+            room: room.clone(),
+            id: question.clone(),
+            after: thread.last().map(|message| message.ts),
+        };
+        let page = match ask_patiently(script, asked).await? {
+            Err(refusal) if refusal.code == ErrorCode::NoSuchMessage => return Ok(Vec::new()),
+            page => page.map_err(explain)?,
+        };
+        thread.extend(page.messages);
+        if !page.more {
+            return Ok(thread);
         }
     }
 }

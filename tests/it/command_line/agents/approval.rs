@@ -52,6 +52,8 @@ async fn a_thumbs_down_refuses() {
         json!({"id": id, "answer": "refused", "by": ["bo"], "replies": []})
     );
     assert_eq!(team.thread(&id).await[1]["text"], "Refused by bo.");
+    team.assert_shows(&id, "_Ended: refused._", json!({"👎": ["bo"]}))
+        .await;
 }
 
 #[tokio::test]
@@ -164,6 +166,21 @@ async fn an_edited_or_deleted_question_fails() {
 }
 
 #[tokio::test]
+async fn a_question_whose_wording_is_edited_no_longer_offers_answers() {
+    let mut team = Team::start().await;
+    let ask = ["ask", "ops", "Restart db2?", "--to", "bo"];
+    let program = team.chat.space.command("chat", &ask).spawn().unwrap();
+    let asking = Asking::new(program, &mut team.bo).await;
+    let id = asking.id();
+    let changed = text(&asking.message["text"]).replace("db2", "db3");
+    let edit = json!({"type": "edit", "room": "ops", "id": id, "text": changed});
+    accepted(&mut team.ann, edit).await;
+    assert_fails(&asking.finish(), "was edited");
+    team.assert_shows(&id, "_Ended: the question was edited._", Value::Null)
+        .await;
+}
+
+#[tokio::test]
 async fn a_question_that_cannot_be_answered_is_not_posted() {
     let mut team = Team::start().await;
     let too_long = "word ".repeat(900);
@@ -235,6 +252,7 @@ async fn a_signal_ends_the_wait_and_the_thread_says_so() {
     );
     assert_eq!(asking.finish().code, Some(1));
     assert!(text(&team.thread(&id).await[1]["text"]).starts_with("The script has stopped waiting"));
+    team.assert_shows(&id, STOPPED, Value::Null).await;
 }
 
 /// Lets a shell script ask, and kills the script.
@@ -298,6 +316,10 @@ async fn text_prints_the_first_reply_of_an_asked_person() {
     post(&mut team.bo, "ops", "lunch then", None).await;
     post(&mut team.bo, "ops", "take db3", Some(&id)).await;
     assert_eq!(asking.finish().assert_success(), "take db3\n");
+    team.assert_shows(&id, "_Ended: answered in the thread._", Value::Null)
+        .await;
+    let again = team.run_as_app(&["ask", "--resume", &id, "--text"]);
+    assert_eq!(again.assert_success(), "take db3\n");
     assert_fails(
         &team.run_as_app(&["ask", "--resume", &id]),
         "as it was asked",

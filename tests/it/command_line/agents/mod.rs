@@ -15,6 +15,8 @@ use crate::support::fixture::{Chat, ChatBuilder};
 use crate::support::people::{PASSWORD, accepted};
 use crate::support::programs::{ProgramOutput, Workspace, path_str};
 
+const STOPPED: &str = "_Ended: the script has stopped waiting for an answer._";
+
 /// A chat whose owner ann has created the app `deploy`, which reads the room ops. Ann is signed in at the shell.
 struct Team {
     chat: Chat,
@@ -91,6 +93,14 @@ impl Team {
             text(&reply["text"]).contains("has stopped waiting"),
             "{reply}"
         );
+    }
+
+    /// Asserts the question's last line, and the reactions below it.
+    async fn assert_shows(&mut self, id: &str, status: &str, reactions: Value) {
+        let question = self.thread(id).await.remove(0);
+        let last_line = text(&question["text"]).lines().last();
+        assert_eq!(last_line, Some(status), "{question}");
+        assert_eq!(question["reactions"], reactions);
     }
 
     async fn thread(&mut self, id: &str) -> Vec<Value> {

@@ -12,6 +12,51 @@ async fn unanswered(team: &mut Team) -> String {
 }
 
 #[tokio::test]
+async fn a_question_offers_its_answers_only_while_a_run_waits() {
+    let mut team = Team::start().await;
+    let id = unanswered(&mut team).await;
+    team.assert_shows(&id, STOPPED, Value::Null).await;
+
+    team.bo.drain_frames().await;
+    let resumed = team.start_as("deploy", &["ask", "--resume", &id]);
+    let offered = json!({"👍": ["deploy"], "👎": ["deploy"]});
+    team.bo
+        .next_where("the two reactions", |frame| frame["reactions"] == offered)
+        .await;
+    let waiting = "_To approve or refuse, choose one of the two reactions._";
+    team.assert_shows(&id, waiting, offered).await;
+
+    react(&mut team.bo, &id, "👍").await;
+    assert_eq!(finish(resumed).assert_success(), "Approved by bo.\n");
+    team.assert_shows(&id, "_Ended: approved._", json!({"👍": ["bo"]}))
+        .await;
+}
+
+#[tokio::test]
+async fn an_ended_question_whose_wording_is_edited_cannot_be_resumed() {
+    let mut team = Team::start().await;
+    let ask = [
+        "ask",
+        "ops",
+        "Restart db2?",
+        "--to",
+        "bo",
+        "--timeout",
+        "1s",
+    ];
+    let program = team.chat.space.command("chat", &ask).spawn().unwrap();
+    let asking = Asking::new(program, &mut team.bo).await;
+    let id = asking.id();
+    assert_fails(&asking.finish(), "no answer in time");
+
+    let changed = format!("@bo Lunch at noon?\n\n{STOPPED}");
+    let edit = json!({"type": "edit", "room": "ops", "id": id, "text": changed});
+    accepted(&mut team.ann, edit).await;
+    react(&mut team.bo, &id, "👍").await;
+    assert_fails(&team.run_as_ann(&["ask", "--resume", &id]), "was edited");
+}
+
+#[tokio::test]
 async fn a_late_thumbs_up_approves_once_even_if_the_outcome_is_deleted() {
     let mut team = Team::start().await;
     let id = unanswered(&mut team).await;
