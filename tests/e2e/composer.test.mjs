@@ -232,6 +232,7 @@ test("the character count warns near the limit; longer texts go as several messa
   await box.fill("x".repeat(4001));
   await expect(page.getByRole("button", { name: "Send", exact: true })).toBeDisabled();
   await page.keyboard.press("Enter");
+  await expect(page.getByRole("button", { name: "Send as 2 messages" })).toBeFocused();
   await expect(message_rows(page)).toHaveCount(0);
   await expect(box).toHaveAttribute("aria-invalid", "true");
 

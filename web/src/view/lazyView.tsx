@@ -7,16 +7,19 @@ type View<P> = (props: P) => JSX.Element;
 
 /**
  * Returns a view that loads its code when it is first rendered. If loading fails, it shows nothing and reports the
- * failure to the user.
+ * failure to the user. The failure of an optional view, which the user has not asked for, is not reported.
  */
-export function lazyView<P extends object>(load: () => Promise<View<P>>): View<P> {
+export function lazyView<P extends object>(
+  load: () => Promise<View<P>>,
+  { isOptional = false } = {},
+): View<P> {
   return (props) => {
     const { run } = useChat();
     const [view, setView] = createSignal<View<P>>();
     onMount(() => {
       load().then(
         (loaded) => setView(() => loaded),
-        () => run(onPartLoadFailed),
+        () => isOptional || run(onPartLoadFailed),
       );
     });
     return (

@@ -3,15 +3,9 @@
 import { Show, type JSX } from "solid-js";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
-import {
-  insecureText,
-  MAIN_BUTTON,
-  PasswordNotes,
-  Problem,
-  QUIET_BUTTON,
-  useClose,
-  useRequests,
-} from "../parts/accountParts";
+import { insecureText, PasswordNotes, useClose, useRequests } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { MAIN_BUTTON, QUIET_BUTTON } from "../parts/buttonStyles";
 import { PasswordField } from "./PasswordField";
 
 export function BecomeOwner(props: { code: string }): JSX.Element {

@@ -2,7 +2,8 @@
 import { createEffect, onMount, Show, type JSX } from "solid-js";
 import type { CodeQuestion } from "../../machine/model/codeQuestion";
 import { lazyView } from "../lazyView";
-import { MAIN_BUTTON, Problem, QUIET_BUTTON } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { MAIN_BUTTON, QUIET_BUTTON } from "../parts/buttonStyles";
 import { CODE_FIELD } from "./typedCode";
 
 const SetupSteps = lazyView(() => import("./SetupSteps").then((part) => part.SetupSteps));

@@ -14,16 +14,9 @@ import { saveFullName } from "../../machine/session/team";
 import type { Frame } from "../../protocol/frames";
 import { fullNameIn, userNameFor } from "../../text/nameProposal";
 import { sanitizeLine } from "../../text/sanitize";
-import {
-  insecureText,
-  MAIN_BUTTON,
-  PasswordNotes,
-  Problem,
-  QUIET_BUTTON,
-  SignOutLosses,
-  useClose,
-  useRequests,
-} from "../parts/accountParts";
+import { insecureText, PasswordNotes, SignOutLosses, useClose, useRequests } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { MAIN_BUTTON, QUIET_BUTTON } from "../parts/buttonStyles";
 import { useChat } from "../context";
 import { BecomeOwner } from "./BecomeOwner";
 import { CodeQuestionStep } from "./CodeField";

@@ -5,15 +5,9 @@ import { loadFormerUser, saveFormerUser } from "../../browser/formerUser";
 import { endToken } from "../../browser/signOut";
 import { continueWithSession } from "../../machine/session/codeSession";
 import { sanitizeLine } from "../../text/sanitize";
-import {
-  AccountDialog,
-  MAIN_BUTTON,
-  Problem,
-  QUIET_BUTTON,
-  SignOutLosses,
-  useClose,
-  useRequests,
-} from "../parts/accountParts";
+import { AccountDialog, SignOutLosses, useClose, useRequests } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { MAIN_BUTTON, QUIET_BUTTON } from "../parts/buttonStyles";
 import { useChat } from "../context";
 
 export function FormerUserDialog(): JSX.Element {

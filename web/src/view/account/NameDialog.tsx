@@ -1,6 +1,8 @@
 /** Lets users change their own name. */
 import { createEffect, type JSX } from "solid-js";
-import { AccountDialog, MAIN_BUTTON, Problem, useClose, useRequests } from "../parts/accountParts";
+import { AccountDialog, useClose, useRequests } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { MAIN_BUTTON } from "../parts/buttonStyles";
 import { useChat } from "../context";
 import { createForm } from "../parts/form";
 import { RestoredNote } from "../parts/RestoredNote";

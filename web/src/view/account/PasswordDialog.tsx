@@ -11,14 +11,13 @@ import {
   AccountDialog,
   FocusedButton,
   insecureText,
-  MAIN_BUTTON,
   PASSWORD_CHARS_MIN,
   PasswordNotes,
-  Problem,
-  QUIET_BUTTON,
   useClose,
   useRequests,
 } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { MAIN_BUTTON, QUIET_BUTTON } from "../parts/buttonStyles";
 import { useChat } from "../context";
 import { SignOnLink } from "../signOn/SignOnLink";
 import { CodeField } from "./CodeField";

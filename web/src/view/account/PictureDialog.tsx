@@ -3,7 +3,9 @@ import { createEffect, createSignal, For, onCleanup, Show, type JSX } from "soli
 import { createStore } from "solid-js/store";
 import { setPicture } from "../../machine/session/directory";
 import { useChat } from "../context";
-import { AccountDialog, MAIN_BUTTON, Problem, QUIET_BUTTON } from "../parts/accountParts";
+import { AccountDialog } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { MAIN_BUTTON, QUIET_BUTTON } from "../parts/buttonStyles";
 import { Avatar } from "../parts/Avatar";
 
 /** The size and the limit of a picture in the protocol. */

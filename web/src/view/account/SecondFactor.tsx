@@ -2,15 +2,9 @@
 import { createEffect, createSignal, Match, onMount, Show, Switch, type JSX } from "solid-js";
 import type { FactorSetup, FactorStatus } from "../../protocol/generated";
 import { useChat } from "../context";
-import {
-  insecureText,
-  LoadProblem,
-  MAIN_BUTTON,
-  Problem,
-  QUIET_BUTTON,
-  useRequests,
-  WARNING_BUTTON,
-} from "../parts/accountParts";
+import { insecureText, LoadProblem, useRequests } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { MAIN_BUTTON, QUIET_BUTTON, WARNING_BUTTON } from "../parts/buttonStyles";
 import { CodeField } from "./CodeField";
 import { typedCode } from "./typedCode";
 import { PasswordField, SavedName } from "./PasswordField";

@@ -10,11 +10,11 @@ import {
   FocusedButton,
   insecureText,
   LoadProblem,
-  Problem,
   useClose,
   useRequests,
-  WARNING_BUTTON,
 } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { WARNING_BUTTON } from "../parts/buttonStyles";
 import { UnconfirmedNodes } from "../parts/UnconfirmedNodes";
 import { PasswordForm } from "./PasswordDialog";
 

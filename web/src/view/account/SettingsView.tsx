@@ -7,7 +7,7 @@ import { sanitizeLine } from "../../text/sanitize";
 import { List } from "../admin/List";
 import { useChat } from "../context";
 import { NotificationSettings } from "../notifications/NotificationSettings";
-import { QUIET_BUTTON } from "../parts/accountParts";
+import { QUIET_BUTTON } from "../parts/buttonStyles";
 import { SectionsView } from "../parts/SectionsView";
 import { Devices } from "./Devices";
 import { GeneralSettings } from "./GeneralSettings";

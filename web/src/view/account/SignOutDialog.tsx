@@ -2,7 +2,8 @@
 import { Show, type JSX } from "solid-js";
 import { signOutHere } from "../../browser/signOut";
 import { setOverlay } from "../../machine/panels/ui";
-import { AccountDialog, MAIN_BUTTON, SignOutLosses, WARNING_BUTTON } from "../parts/accountParts";
+import { AccountDialog, SignOutLosses } from "../parts/accountParts";
+import { MAIN_BUTTON, WARNING_BUTTON } from "../parts/buttonStyles";
 import { useChat } from "../context";
 
 export function SignOutDialog(): JSX.Element {

@@ -3,7 +3,8 @@ import { createSignal, onCleanup, onMount, Show, type JSX } from "solid-js";
 import { onPartLoadFailed } from "../../machine/panels/ui";
 import type { NewTicket } from "../../protocol/generated";
 import { serverUrl } from "../../transport/address";
-import { AccountDialog, LoadProblem, MAIN_BUTTON, useRequests } from "../parts/accountParts";
+import { AccountDialog, LoadProblem, useRequests } from "../parts/accountParts";
+import { MAIN_BUTTON } from "../parts/buttonStyles";
 import { useChat } from "../context";
 import type { QrCode } from "./qrCode";
 

@@ -6,7 +6,8 @@ import { bridgeDetails, nodeDetails, troubleText, verdictOf } from "../../text/h
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
 import { fullTime, isoTime } from "../../text/time";
 import { useChat } from "../context";
-import { formatEnd, Problem } from "../parts/accountParts";
+import { formatEnd } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
 
 const REFRESH_EVERY_MS = 3000;
 const EVENTS_MAX = 20;

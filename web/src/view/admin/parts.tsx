@@ -3,7 +3,7 @@ import { For, type JSX } from "solid-js";
 import type { Cell, ClientZone, Form, ListName } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
 import { localZone } from "../../text/zones";
-import { QUIET_BUTTON } from "../parts/accountParts";
+import { QUIET_BUTTON } from "../parts/buttonStyles";
 import { cellText } from "./cells";
 
 export function clientZone(): ClientZone {

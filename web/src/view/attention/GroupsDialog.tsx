@@ -4,7 +4,8 @@ import { setOverlay } from "../../machine/panels/ui";
 import { offersSchedule, onCallText } from "../../machine/people/onCall";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
-import { AccountDialog, QUIET_BUTTON } from "../parts/accountParts";
+import { AccountDialog } from "../parts/accountParts";
+import { QUIET_BUTTON } from "../parts/buttonStyles";
 
 export function GroupsDialog(props: { name: string | undefined }): JSX.Element {
   const { state, run } = useChat();

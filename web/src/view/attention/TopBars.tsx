@@ -7,7 +7,7 @@ import { createEffect, createMemo, on, onCleanup, onMount, Show, type JSX } from
 import { forgetAckLink } from "../../browser/ackLink";
 import { waitingUrgent } from "../../machine/attention/urgent";
 import { useChat } from "../context";
-import { topDialog } from "../parts/Modal";
+import { topDialog } from "../parts/dialogSlots";
 import { AckLinkBar } from "./AckLinkBar";
 import { UrgentBar } from "./urgent";
 

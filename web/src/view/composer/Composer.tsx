@@ -89,12 +89,11 @@ function ComposerField(props: { room: Room }): JSX.Element {
   const uploads = uploadsOf(chat);
   const cannotSend = () =>
     isClosed() || (!uploads.canSend(props.room) && (wholeText(draft()).trim() === "" || tooLong()));
+  const [refusedSends, setRefusedSends] = createSignal(0);
   const submit = () => {
     area.focus();
     if (uploads.canSend(props.room)) return uploads.send(props.room);
-    // A text that is too long is not sent. Instead, the focus moves to the button that sends the text as several
-    // messages.
-    if (tooLong() && !inThread()) document.getElementById("send-parts")?.focus();
+    if (tooLong()) setRefusedSends(refusedSends() + 1);
     if (cannotSend()) return;
     run(submitComposer, newNonce(), inThread());
   };
@@ -156,6 +155,7 @@ function ComposerField(props: { room: Room }): JSX.Element {
     on(
       () => draft().text,
       () => {
+        setRefusedSends(0);
         if (area.value !== draft().text) {
           showText(draft().text);
           setTrigger(null);
@@ -198,7 +198,7 @@ function ComposerField(props: { room: Room }): JSX.Element {
         )}
       </Show>
       <ExternalReadersBar />
-      <ComposerBars room={props.room} />
+      <ComposerBars room={props.room} isTooLong={tooLong()} refusedSends={refusedSends()} />
       <PasteBar room={props.room} area={() => area} />
       <DraftFiles room={props.room} />
       <form

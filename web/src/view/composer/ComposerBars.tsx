@@ -10,18 +10,28 @@ import type { Room } from "../../machine/model/state";
 import { toPreview } from "../../text/oneLine";
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
 import { useChat } from "../context";
+import { lazyView } from "../lazyView";
 import { Close, Reply, Pencil } from "../parts/icons";
-import { LongTextBar } from "./LongTextBar";
 import { NonMembersBar } from "./NonMembersBar";
 
-export function ComposerBars(props: { room: Room }): JSX.Element {
+const LongTextBar = lazyView(() => import("./LongTextBar").then((part) => part.LongTextBar));
+
+export function ComposerBars(props: {
+  room: Room;
+  isTooLong: boolean;
+  /** How often the user has tried to send the text as it is now, although it is too long. */
+  refusedSends: number;
+}): JSX.Element {
+  const { state } = useChat();
   return (
     <>
       <CommandOutput room={props.room} />
       <ReplyOrEditBar room={props.room} />
 
       <CommandTargetBar room={props.room} />
-      <LongTextBar room={props.room} />
+      <Show when={props.isTooLong && state.connection.phase !== "ended"}>
+        <LongTextBar room={props.room} refusedSends={props.refusedSends} />
+      </Show>
       <NonMembersBar room={props.room} />
     </>
   );

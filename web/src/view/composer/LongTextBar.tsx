@@ -1,12 +1,11 @@
 /** A bar above the composer that offers to send a text as several messages, or as a file, if it is too long for one. */
-import { createMemo, Show, type JSX } from "solid-js";
+import { createEffect, createMemo, Show, type JSX } from "solid-js";
 import { uploadsOf } from "../../browser/files/uploads";
 import { newNonce } from "../../browser/nonce";
 import { focusComposer, messageTextOf, sendTexts } from "../../machine/messages/composer";
 import { takeReusedNameWarning } from "../../machine/commands/reusedNames";
-import { composerRoom, wholeText, type Room } from "../../machine/model/state";
+import { composerRoom, type Room } from "../../machine/model/state";
 import { fullNameQuestion } from "../../machine/people/fullNames";
-import { countScalars } from "../../text/countScalars";
 import { splitText } from "../../text/splitText";
 import { useChat } from "../context";
 
@@ -16,15 +15,14 @@ const PARTS_MAX = 10;
 const BUTTON =
   "rounded px-1 font-semibold text-accent underline focus:outline-2 focus:outline-accent pointer-coarse:min-h-11";
 
-export function LongTextBar(props: { room: Room }): JSX.Element {
+export function LongTextBar(props: { room: Room; refusedSends: number }): JSX.Element {
   const chat = useChat();
   const { state, run } = chat;
   const limit = () => state.limits.text;
-  const isTooLong = createMemo(() => countScalars(wholeText(props.room.draft)) > limit());
-  /** The draft split into messages. Empty if the draft needs no splitting or cannot be split. */
+  /** The draft split into messages. Empty if the draft cannot be split. */
   const parts = createMemo(() => {
     const text = messageTextOf(props.room.draft.text);
-    if (!isTooLong() || text === null || props.room.draft.editing !== null) return [];
+    if (text === null || props.room.draft.editing !== null) return [];
     // Skips a text that is far too long even for `PARTS_MAX` messages, because splitting it at every key press would be
     // slow.
     const found = text.length > 4 * PARTS_MAX * limit() ? [] : splitText(text, limit());
@@ -53,25 +51,27 @@ export function LongTextBar(props: { room: Room }): JSX.Element {
       focusComposer(context, room, false);
     });
   };
+  // Enter does not send a text that is too long. It leads to the button instead, also if it was pressed while this code
+  // was loading.
+  let sendButton: HTMLButtonElement | undefined;
+  createEffect(() => props.refusedSends > 0 && sendButton?.focus());
   return (
-    <Show when={isTooLong() && state.connection.phase !== "ended"}>
-      <div class="flex flex-wrap items-center gap-x-3 px-2 py-1 text-xs">
-        <Show when={parts().length > 0} fallback={<p role="status">{problem()}</p>}>
-          <p role="status" class="min-w-0">
-            {isOne()
-              ? "Too long only because of the empty lines at its end."
-              : `Too long for one message. It can go as ${parts().length}, split at line ends.`}
-          </p>
-          <button type="button" id="send-parts" class={BUTTON} onClick={send}>
-            {isOne() ? "Send without them" : `Send as ${parts().length} messages`}
-          </button>
-        </Show>
-        <Show when={props.room.draft.editing === null && !isOne()}>
-          <button type="button" class={BUTTON} onClick={() => uploadsOf(chat).sendAsFile(props.room)}>
-            Send as a file
-          </button>
-        </Show>
-      </div>
-    </Show>
+    <div class="flex flex-wrap items-center gap-x-3 px-2 py-1 text-xs">
+      <Show when={parts().length > 0} fallback={<p role="status">{problem()}</p>}>
+        <p role="status" class="min-w-0">
+          {isOne()
+            ? "Too long only because of the empty lines at its end."
+            : `Too long for one message. It can go as ${parts().length}, split at line ends.`}
+        </p>
+        <button ref={sendButton} type="button" class={BUTTON} onClick={send}>
+          {isOne() ? "Send without them" : `Send as ${parts().length} messages`}
+        </button>
+      </Show>
+      <Show when={props.room.draft.editing === null && !isOne()}>
+        <button type="button" class={BUTTON} onClick={() => uploadsOf(chat).sendAsFile(props.room)}>
+          Send as a file
+        </button>
+      </Show>
+    </div>
   );
 }

@@ -1,7 +1,6 @@
 /** The files of a message. Each has its final size before anything is loaded, so the list does not jump. */
 import { createEffect, createMemo, createSignal, For, on, onCleanup, Show, type JSX } from "solid-js";
 import { isAnimation } from "../../browser/files/fetchFile";
-import { fetchFirstLines } from "../../browser/files/firstLines";
 import { hasPass } from "../../browser/files/pass";
 import { uploadsOf } from "../../browser/files/uploads";
 import { isIgnored } from "../../machine/attention/ignoring";
@@ -11,8 +10,8 @@ import { attachmentsOf, splitLinks, type Attachment } from "../../text/fileLinks
 import { formatSize, kindOfName } from "../../text/fileNames";
 import { sanitizeLine } from "../../text/sanitize";
 import { serverUrl } from "../../transport/address";
-import { currentBridge, HOME } from "../../transport/bridges";
 import { useChat } from "../context";
+import { lazyView } from "../lazyView";
 import { CopiedFile } from "./CopiedFile";
 import { FileIcon } from "./fileIcons";
 import {
@@ -27,6 +26,11 @@ import {
   viewImage,
   watchImage,
 } from "./fileParts";
+
+const Player = lazyView(() => import("./fileContents").then((part) => part.Player), { isOptional: true });
+const FirstLines = lazyView(() => import("./fileContents").then((part) => part.FirstLines), {
+  isOptional: true,
+});
 
 /** The largest preview in CSS pixels, for one image and for each of several. The node's previews have 800 a side. */
 const ONE_IMAGE = { width: 420, height: 300 };
@@ -46,7 +50,7 @@ const LINES_MAX = 6;
 /** A text file gets a line of space for each so many bytes, since its number of lines is unknown at first. */
 const BYTES_PER_LINE = 24;
 
-interface FileProps {
+export interface FileProps {
   file: Attachment;
   /** Whether a node has the message. Until then, no node serves its files. */
   isSent: boolean;
@@ -232,6 +236,7 @@ function useAnimation(props: FileProps): { exists(): boolean; isPlaying(): boole
 
 function FileCard(props: FileProps): JSX.Element {
   const kind = () => (props.file.size === 0 ? "other" : kindOfName(props.file.name));
+  const lineCount = () => Math.min(LINES_MAX, 1 + Math.ceil(props.file.size / BYTES_PER_LINE));
   return (
     <div class="w-105 max-w-full overflow-hidden rounded-xl border border-line bg-shade">
       <div class="flex min-h-13 items-center gap-2.5 py-1 pr-1.5 pl-2.5">
@@ -255,126 +260,24 @@ function FileCard(props: FileProps): JSX.Element {
         </Show>
       </div>
       <Show when={kind() === "video" || kind() === "audio"}>
-        <Player file={props.file} isSent={props.isSent} isVideo={kind() === "video"} />
+        <div
+          class={`relative flex items-center justify-center ${kind() === "video" ? "aspect-video border-t border-line" : "mx-2 mb-2 h-10"}`}
+          // A tap on the player does not open the message's toolbar too.
+          onClick={(event) => event.stopPropagation()}
+          // The player uses the arrow keys, Home and End itself.
+          onKeyDown={(event) => /^(Arrow|Home|End)/.test(event.key) && event.stopPropagation()}
+        >
+          <Player file={props.file} isSent={props.isSent} isVideo={kind() === "video"} />
+        </div>
       </Show>
       <Show when={kind() === "text"}>
-        <FirstLines file={props.file} isSent={props.isSent} />
-      </Show>
-    </div>
-  );
-}
-
-function Player(props: FileProps & { isVideo: boolean }): JSX.Element {
-  // From another bridge the whole file comes at once, so the user has to ask for it.
-  const [isWanted, setWanted] = createSignal(false);
-  const isHeldBack = () => currentBridge() !== HOME && !isWanted();
-  const source = useFileSource(
-    () => props.file.path,
-    () => props.isSent && !isHeldBack(),
-  );
-  // A browser that cannot decode the picture, such as HEVC, plays the sound without any error.
-  const [lacksPicture, setLacksPicture] = createSignal(false);
-  const fill = "absolute inset-0 size-full -outline-offset-2";
-  return (
-    <div
-      class={`relative flex items-center justify-center ${props.isVideo ? "aspect-video border-t border-line" : "mx-2 mb-2 h-10"}`}
-      // A tap on the player does not open the message's toolbar too.
-      onClick={(event) => event.stopPropagation()}
-      // The player uses the arrow keys, Home and End itself.
-      onKeyDown={(event) => /^(Arrow|Home|End)/.test(event.key) && event.stopPropagation()}
-    >
-      <Show when={source.url()}>
-        <Show
-          when={props.isVideo}
-          fallback={
-            <audio
-              src={source.url()}
-              controls
-              preload="metadata"
-              aria-label={sanitizeLine(props.file.name)}
-              class={fill}
-              onError={source.onError}
-            />
-          }
+        <div
+          class="box-content border-t border-line bg-paper px-3 py-2 text-xs leading-[1.125rem]"
+          style={{ height: `${lineCount()}lh` }}
         >
-          <video
-            src={source.url()}
-            controls
-            preload="metadata"
-            aria-label={sanitizeLine(props.file.name)}
-            class={fill}
-            playsinline
-            onLoadedMetadata={({ currentTarget }) => setLacksPicture(currentTarget.videoWidth === 0)}
-            on:resize={({ currentTarget }) => setLacksPicture(currentTarget.videoWidth === 0)}
-            onError={source.onError}
-          />
-        </Show>
-      </Show>
-      <Show when={lacksPicture() && source.url()}>
-        <p class="pointer-events-none absolute inset-x-4 top-4 rounded-lg bg-raised px-3 py-2 text-center text-xs">
-          This browser finds no picture that it can show. Download the video to watch it.
-        </p>
-      </Show>
-      <Show when={props.isSent && isHeldBack()}>
-        <button
-          class="min-h-6 rounded px-1 text-xs font-semibold text-accent underline"
-          onClick={() => setWanted(true)}
-        >
-          Load to play
-        </button>
-      </Show>
-      <Show when={source.hasFailed()}>
-        <Failure text="This cannot be played here. Download it to play it." retry={source.retry} />
+          <FirstLines file={props.file} isSent={props.isSent} count={lineCount()} />
+        </div>
       </Show>
     </div>
-  );
-}
-
-function FirstLines(props: FileProps): JSX.Element {
-  const { state } = useChat();
-  const source = useFileAttempts(() => props.isSent);
-  const [lines, setLines] = createSignal<string[] | null>([]);
-  createEffect(
-    on(source.bridge, (bridge) => {
-      if (bridge === undefined) return;
-      const stop = new AbortController();
-      onCleanup(() => stop.abort());
-      fetchFirstLines(state, props.file.path, stop.signal).then(
-        setLines,
-        () => stop.signal.aborted || source.onError(),
-      );
-    }),
-  );
-  const count = () => Math.min(LINES_MAX, 1 + Math.ceil(props.file.size / BYTES_PER_LINE));
-  const hasMore = () => (lines() ?? []).slice(count()).some((line) => line !== "");
-  return (
-    <div
-      class="box-content border-t border-line bg-paper px-3 py-2 text-xs leading-[1.125rem]"
-      style={{ height: `${count()}lh` }}
-    >
-      <Show
-        when={!source.hasFailed()}
-        fallback={<Failure text="The file could not be loaded." retry={source.retry} />}
-      >
-        <Show when={lines()} fallback={<p class="text-muted">This is not a text file.</p>}>
-          {(all) => (
-            <pre dir="ltr" class={`h-full overflow-clip font-mono ${hasMore() ? "mask-b-from-70%" : ""}`}>
-              {all().slice(0, count()).join("\n")}
-            </pre>
-          )}
-        </Show>
-      </Show>
-    </div>
-  );
-}
-
-function Failure(props: { text: string; retry: () => void }): JSX.Element {
-  return (
-    <p class="px-3 text-center text-xs text-muted">
-      {props.text}{" "}
-      <button class="min-h-6 rounded px-1 font-semibold text-accent underline" onClick={() => props.retry()}>
-        Try again
-      </button>
-    </p>
   );
 }

@@ -5,7 +5,11 @@ import { LINKED_FRESH_MS, requestLinked } from "../../machine/messages/linkedMes
 import type { WireMessage } from "../../protocol/frames";
 import { linkedMessagesIn } from "../../text/messageLink";
 import { useChat } from "../context";
-import { MessageCard } from "../parts/MessageCard";
+import { lazyView } from "../lazyView";
+
+const MessageCard = lazyView(() => import("../parts/MessageCard").then((part) => part.MessageCard), {
+  isOptional: true,
+});
 
 const PREVIEWS_MAX = 3;
 
@@ -20,7 +24,7 @@ export function LinkPreviews(props: { text: string }): JSX.Element {
               <div
                 role="group"
                 aria-label="Linked message"
-                class="my-1 max-w-xl rounded-lg border border-line"
+                class="my-1 max-w-xl rounded-lg border border-line empty:hidden"
               >
                 <MessageCard message={message()} showsRoom />
               </div>

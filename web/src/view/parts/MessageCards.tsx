@@ -1,7 +1,8 @@
 /** A list of messages or threads that the node gives in pages, the newest first. */
 import { For, Show, type JSX } from "solid-js";
 import { useChat } from "../context";
-import { LoadProblem, QUIET_BUTTON } from "./accountParts";
+import { LoadProblem } from "./accountParts";
+import { QUIET_BUTTON } from "./buttonStyles";
 import { createLiveList, type ListSource } from "./liveList";
 
 export function MessageCards<T extends { id: string }>(

@@ -1,8 +1,9 @@
 /** A modal dialog. The browser's `<dialog>` keeps the focus inside and handles Escape. */
-import { createSignal, onCleanup, onMount, type JSX } from "solid-js";
+import { onCleanup, onMount, type JSX } from "solid-js";
 import type { Overlay } from "../../machine/model/state";
 import { setOverlay } from "../../machine/panels/ui";
 import { useChat } from "../context";
+import { addSlot, removeSlot } from "./dialogSlots";
 
 interface ModalProps {
   label: string;
@@ -13,12 +14,6 @@ interface ModalProps {
   /** Whether the dialog opens beside the button that has opened it, and leaves the chat undimmed. */
   isAnchored?: boolean;
 }
-
-/** An empty element in each open dialog, the topmost last. */
-const [slots, setSlots] = createSignal<HTMLElement[]>([]);
-
-/** Returns a place in the topmost dialog for what has to stay usable, or undefined if no dialog is open. */
-export const topDialog = (): HTMLElement | undefined => slots().at(-1);
 
 export function Modal(props: ModalProps): JSX.Element {
   const { run } = useChat();
@@ -39,10 +34,10 @@ export function Modal(props: ModalProps): JSX.Element {
     const anchor = props.isAnchored && before !== document.body ? before?.getBoundingClientRect() : undefined;
     dialog.showModal();
     if (anchor) placeBeside(dialog, anchor);
-    setSlots((open) => [...open, slot]);
+    addSlot(slot);
     onCleanup(() => {
       isRemoved = true;
-      setSlots((open) => open.filter((other) => other !== slot));
+      removeSlot(slot);
       dialog.close();
       restoreFocus(before, row);
     });

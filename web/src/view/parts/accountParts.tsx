@@ -1,28 +1,20 @@
-/** Parts that several account dialogs and the sign-in page share. */
+/** Parts that several account dialogs share. */
 import { createSignal, Show, type JSX } from "solid-js";
 import { getsPush } from "../../browser/signOut";
 import { ask } from "../../machine/people/accountRequests";
 import type { Overlay } from "../../machine/model/state";
 import { overlayBelow, setOverlay } from "../../machine/panels/ui";
 import type { AnswerType, ClientFrame, Frame, ServerFrame } from "../../protocol/frames";
-import { sanitizeLine, sanitizeText } from "../../text/sanitize";
+import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
+import { MAIN_BUTTON, QUIET_BUTTON } from "./buttonStyles";
 import { formatClock, formatDay } from "./displayTime";
 import { Close } from "./icons";
 import { Modal } from "./Modal";
+import { Problem } from "./Problem";
 
 /** The server refuses new passwords with fewer characters. */
 export const PASSWORD_CHARS_MIN = 10;
-
-export const MAIN_BUTTON =
-  "rounded-lg bg-accent px-4 py-2 font-semibold text-accent-ink hover:opacity-90 disabled:opacity-60 pointer-coarse:min-h-11";
-
-/** The style of buttons for actions that cannot be undone or that take away somebody's access. */
-export const WARNING_BUTTON =
-  "rounded-lg bg-bad-soft px-4 py-2 font-semibold text-bad hover:opacity-90 disabled:opacity-60 pointer-coarse:min-h-11";
-
-export const QUIET_BUTTON =
-  "rounded-lg border border-line-strong px-4 py-2 font-semibold hover:bg-hover pointer-coarse:min-h-11";
 
 interface AccountDialogProps {
   title: string;
@@ -77,18 +69,6 @@ export function useRequests() {
     wait<Frame<T>>(ask(run, type, frame));
   const problem = () => refusal()?.message ?? null;
   return { request, wait, refusal, forgetRefusal: () => setRefusal(null), problem, isBusy };
-}
-
-/**
- * Shows why a request has failed. The outer element is rendered even when there is no error, because screen readers
- * announce only changes inside an element that already exists.
- */
-export function Problem(props: { text: string | null; id?: string; class?: string }): JSX.Element {
-  return (
-    <div id={props.id} role="alert" class={`text-sm text-bad ${props.class ?? ""}`}>
-      <Show when={props.text}>{(text) => <p class="remote">{sanitizeText(text())}</p>}</Show>
-    </div>
-  );
 }
 
 /** Says why a dialog could not load its content, and lets the user try again. */

@@ -3,7 +3,9 @@ import { For, type JSX } from "solid-js";
 import type { CurrentUser } from "../../machine/model/state";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
-import { AccountDialog, Problem, QUIET_BUTTON, useClose, useRequests } from "../parts/accountParts";
+import { AccountDialog, useClose, useRequests } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { QUIET_BUTTON } from "../parts/buttonStyles";
 
 const CHOICES = [
   [10, "ten minutes"],

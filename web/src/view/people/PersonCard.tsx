@@ -7,7 +7,8 @@ import { openRoom } from "../../machine/rooms/rooms";
 import { sanitizeLine } from "../../text/sanitize";
 import { momentText } from "../../text/time";
 import { useChat } from "../context";
-import { AccountDialog, MAIN_BUTTON, QUIET_BUTTON, useClose } from "../parts/accountParts";
+import { AccountDialog, useClose } from "../parts/accountParts";
+import { MAIN_BUTTON, QUIET_BUTTON } from "../parts/buttonStyles";
 import { Avatar } from "../parts/Avatar";
 import { PresenceDot } from "../parts/PresenceDot";
 

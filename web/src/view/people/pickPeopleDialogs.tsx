@@ -6,7 +6,9 @@ import { addMembers, isInRoom } from "../../machine/people/roomMembers";
 import { showConversation } from "../../machine/rooms/conversations";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
-import { AccountDialog, MAIN_BUTTON, Problem, useClose, useRequests } from "../parts/accountParts";
+import { AccountDialog, useClose, useRequests } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { MAIN_BUTTON } from "../parts/buttonStyles";
 import { RestoredNote } from "../parts/RestoredNote";
 import { createPeopleChoice, PeopleField } from "./PeopleField";
 

@@ -4,15 +4,9 @@ import { hasName } from "../../machine/people/knownPeople";
 import type { Frame } from "../../protocol/frames";
 import type { PersonInfo } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
-import {
-  AccountDialog,
-  FocusedButton,
-  LoadProblem,
-  Problem,
-  useClose,
-  useRequests,
-  WARNING_BUTTON,
-} from "../parts/accountParts";
+import { AccountDialog, FocusedButton, LoadProblem, useClose, useRequests } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { WARNING_BUTTON } from "../parts/buttonStyles";
 import { useChat } from "../context";
 import { PersonChecks } from "../people/PersonChecks";
 import { UnconfirmedNodes } from "../parts/UnconfirmedNodes";

@@ -4,7 +4,9 @@ import { isOnlyManager } from "../../machine/people/personActions";
 import type { Room, State } from "../../machine/model/state";
 import type { MemberInfo } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
-import { MAIN_BUTTON, Problem, QUIET_BUTTON, useRequests, WARNING_BUTTON } from "../parts/accountParts";
+import { useRequests } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { MAIN_BUTTON, QUIET_BUTTON, WARNING_BUTTON } from "../parts/buttonStyles";
 import { useChat } from "../context";
 
 /** A change that the user has to confirm. */

@@ -10,14 +10,9 @@ import { findRoom, type Overlay, type Room } from "../../machine/model/state";
 import { setOverlay } from "../../machine/panels/ui";
 import type { MemberInfo } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
-import {
-  AccountDialog,
-  MAIN_BUTTON,
-  Problem,
-  QUIET_BUTTON,
-  useClose,
-  useRequests,
-} from "../parts/accountParts";
+import { AccountDialog, useClose, useRequests } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { MAIN_BUTTON, QUIET_BUTTON } from "../parts/buttonStyles";
 import { useChat } from "../context";
 import { RestoredNote } from "../parts/RestoredNote";
 import { MemberQuestion, titleFor, type MemberChange } from "./MemberQuestion";

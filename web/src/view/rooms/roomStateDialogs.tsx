@@ -8,14 +8,9 @@ import { bestMatches } from "../../text/fuzzy";
 import { sanitizeLine } from "../../text/sanitize";
 import { NameProposal } from "../account/NameProposal";
 import { useChat } from "../context";
-import {
-  AccountDialog,
-  LoadProblem,
-  MAIN_BUTTON,
-  Problem,
-  useClose,
-  useRequests,
-} from "../parts/accountParts";
+import { AccountDialog, LoadProblem, useClose, useRequests } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { MAIN_BUTTON } from "../parts/buttonStyles";
 import { createForm } from "../parts/form";
 import { RestoredNote } from "../parts/RestoredNote";
 

@@ -3,7 +3,9 @@ import { createSignal, For, type JSX } from "solid-js";
 import { setReminder } from "../../machine/messages/saving";
 import { parseFutureTime } from "../../text/times";
 import { useChat } from "../context";
-import { AccountDialog, MAIN_BUTTON, Problem, QUIET_BUTTON, useClose } from "../parts/accountParts";
+import { AccountDialog, useClose } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { MAIN_BUTTON, QUIET_BUTTON } from "../parts/buttonStyles";
 
 const CHOICES = [
   ["In 30 minutes", "30m"],

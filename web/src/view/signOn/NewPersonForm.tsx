@@ -13,7 +13,9 @@ import { typedCode } from "../account/typedCode";
 import { NameProposal } from "../account/NameProposal";
 import { PasswordField } from "../account/PasswordField";
 import { useChat } from "../context";
-import { MAIN_BUTTON, Problem, QUIET_BUTTON, SignOutLosses, useClose } from "../parts/accountParts";
+import { SignOutLosses, useClose } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { MAIN_BUTTON, QUIET_BUTTON } from "../parts/buttonStyles";
 
 const TEXT_BUTTON = "block text-sm text-muted underline hover:text-ink pointer-coarse:min-h-11";
 

@@ -4,14 +4,9 @@ import { cancel, enter, step, type Step } from "../../browser/signOn";
 import type { Frame } from "../../protocol/frames";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
-import {
-  AccountDialog,
-  MAIN_BUTTON,
-  Problem,
-  QUIET_BUTTON,
-  SignOutLosses,
-  useClose,
-} from "../parts/accountParts";
+import { AccountDialog, SignOutLosses, useClose } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { MAIN_BUTTON, QUIET_BUTTON } from "../parts/buttonStyles";
 import { NewPersonForm } from "./NewPersonForm";
 import { SignOnLink } from "./SignOnLink";
 

@@ -3,7 +3,8 @@ import { createEffect, onMount, Show, type JSX } from "solid-js";
 import { loadProvider, provider, step } from "../../browser/signOn";
 import { setOverlay } from "../../machine/panels/ui";
 import { useChat } from "../context";
-import { MAIN_BUTTON, Problem } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { MAIN_BUTTON } from "../parts/buttonStyles";
 import { lazyView } from "../lazyView";
 import { SignOnLink } from "./SignOnLink";
 

@@ -12,7 +12,8 @@ import {
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { MessageText } from "../messages/MessageText";
-import { AccountDialog, MAIN_BUTTON, useClose, WARNING_BUTTON } from "../parts/accountParts";
+import { AccountDialog, useClose } from "../parts/accountParts";
+import { MAIN_BUTTON, WARNING_BUTTON } from "../parts/buttonStyles";
 import { formatMoment } from "../parts/displayTime";
 import { PersonName } from "../people/PersonName";
 

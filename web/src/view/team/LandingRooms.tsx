@@ -6,7 +6,7 @@ import { sanitizeLine } from "../../text/sanitize";
 import { NameProposal } from "../account/NameProposal";
 import { useChat } from "../context";
 import { HINT, SMALL_BUTTON } from "../notifications/parts";
-import { Problem } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
 import { Close } from "../parts/icons";
 
 /** The dialog suggests the chat's own rooms first, and then these. */

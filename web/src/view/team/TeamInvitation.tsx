@@ -4,7 +4,9 @@ import type { InvitationAction, TeamInvitation as Invitation } from "../../proto
 import { sanitizeLine } from "../../text/sanitize";
 import { isLocalLink, linkOf, QrPicture } from "../account/codeDialogs";
 import { HINT, LINK, SMALL_BUTTON } from "../notifications/parts";
-import { formatEnd, LoadProblem, MAIN_BUTTON, Problem, useRequests } from "../parts/accountParts";
+import { formatEnd, LoadProblem, useRequests } from "../parts/accountParts";
+import { Problem } from "../parts/Problem";
+import { MAIN_BUTTON } from "../parts/buttonStyles";
 import { CopyField, useCopy } from "../parts/copyParts";
 
 type Ending = Exclude<InvitationAction, "create">;

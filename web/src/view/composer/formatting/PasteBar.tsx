@@ -7,7 +7,16 @@ import { messageTextOf } from "../../../machine/messages/composer";
 import type { Room } from "../../../machine/model/state";
 import { fenceFor, isInCodeBlock, looksLikeCode } from "../../../text/pastedCode";
 import { replaceText } from "../insertText";
-import { htmlToMarkdown } from "./htmlToMarkdown";
+import type { htmlToMarkdown } from "./htmlToMarkdown";
+
+/** The first paste of formatted text loads the converter. */
+let convert: typeof htmlToMarkdown | undefined;
+
+/** The composer's text before and after the place of a paste. */
+interface Surroundings {
+  before: string;
+  after: string;
+}
 
 export function PasteBar(props: { room: Room; area: () => HTMLTextAreaElement }): JSX.Element {
   /** `plain` is what `text` was converted from. */
@@ -15,12 +24,30 @@ export function PasteBar(props: { room: Room; area: () => HTMLTextAreaElement })
   const onPaste = (event: ClipboardEvent) => {
     const area = props.area();
     if (event.target !== area || event.defaultPrevented || area.readOnly) return;
-    const plain = (event.clipboardData?.getData("text/plain") ?? "").replace(/\r\n?/g, "\n").trimEnd();
-    const text = converted(area, event.clipboardData?.getData("text/html") ?? "", plain);
-    if (text === null || text === plain) return void setPasted({ text: looksLikeCode(plain) ? plain : "" });
-    event.preventDefault();
-    replaceText(area, area.selectionStart, area.selectionEnd, text);
-    setPasted({ text, plain });
+    const whole = (event.clipboardData?.getData("text/plain") ?? "").replace(/\r\n?/g, "\n");
+    const plain = whole.trimEnd();
+    const html = event.clipboardData?.getData("text/html") ?? "";
+    const before = area.value.slice(0, area.selectionStart);
+    const after = area.value.slice(area.selectionEnd);
+    /** Puts the Markdown between `before` and `after`. Returns false if the plain text is as good. */
+    const insertMarkdown = (): boolean => {
+      const text = converted({ before, after }, html, plain);
+      if (text === null || text === plain) return false;
+      replaceText(area, before.length, area.value.length - after.length, text);
+      setPasted({ text, plain });
+      return true;
+    };
+    if (insertMarkdown()) return event.preventDefault();
+    setPasted({ text: looksLikeCode(plain) ? plain : "" });
+    if (html === "" || convert) return;
+    // Meanwhile the browser pastes the plain text. That stays if the user goes on before the converter has loaded.
+    import("./htmlToMarkdown").then(
+      (part) => {
+        convert = part.htmlToMarkdown;
+        if (document.activeElement === area && area.value === before + whole + after) insertMarkdown();
+      },
+      () => undefined,
+    );
   };
   // The window gets the event after the handler for pasted files.
   onMount(() => window.addEventListener("paste", onPaste));
@@ -64,16 +91,10 @@ export function PasteBar(props: { room: Room; area: () => HTMLTextAreaElement })
   );
 }
 
-function converted(
-  { value, selectionStart, selectionEnd }: HTMLTextAreaElement,
-  html: string,
-  plain: string,
-): string | null {
-  const before = value.slice(0, selectionStart);
-  const after = value.slice(selectionEnd);
-  if (isInCodeBlock(value, selectionStart) || messageTextOf(before) === null || before.endsWith("]("))
+function converted({ before, after }: Surroundings, html: string, plain: string): string | null {
+  if (isInCodeBlock(before + after, before.length) || messageTextOf(before) === null || before.endsWith("]("))
     return null;
-  const markdown = htmlToMarkdown(html, plain);
+  const markdown = convert?.(html, plain) ?? null;
   if (!markdown?.includes("\n")) return markdown;
   // A list or a table needs lines of its own.
   return `${/.$/.test(before) ? "\n" : ""}${markdown}${/^./.test(after) ? "\n" : ""}`;
