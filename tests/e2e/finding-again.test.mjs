@@ -48,14 +48,14 @@ test("reading goes on where it stopped, a jump reads one message, and a mark out
 });
 
 for (const place of ["room", "thread"])
-  test(`sending in a ${place} reads nothing unseen, and a key and a button lead back`, async ({ browser, on_end }) => {
+  test(`sending or skipping to the end of a ${place} reads nothing unseen, and a key and a button lead back`, async ({ browser, on_end }) => {
     const team = await empty_team(browser, on_end);
     const maya = await team.member("maya", "lobby", "dev");
     const ivo = await team.member("ivo", "dev");
     const in_thread = place === "thread";
     const question = await maya.send("why?", { room: "dev" });
     const page = await team.sign_in("maya");
-    for (let n = 0; n < 120; n++) await ivo.send(`item ${n}.`, in_thread ? { reply_to: question.id } : {});
+    for (let n = 0; n < 180; n++) await ivo.send(`item ${n}.`, in_thread ? { reply_to: question.id } : {});
     const unread = async () => {
       if (in_thread) {
         const state = await maya.ask({ type: "thread_state", id: question.id });
@@ -87,6 +87,19 @@ for (const place of ["room", "thread"])
     await reads_on(() => page.keyboard.press("Alt+u"));
     await send("still on it");
     await reads_on(() => view.getByTitle(/^Back to the unread/).click());
+
+    const scroller = view.locator("[role=log], [data-messages]");
+    // The scrollbar's end moves down while newer messages are loaded.
+    await expect(async () => {
+      await scroller.evaluate((element) => element.scrollTo(0, element.scrollHeight));
+      await expect(view.locator("article", { hasText: "still on it" })).toBeInViewport({ timeout: 500 });
+    }).toPass();
+    await view.getByTitle(/^Back to the unread/).waitFor();
+    await reads_on(() => page.keyboard.press("Alt+u"));
+    await view.locator(`article[data-message-id="${(await unread()).id}"]`).press("End");
+    await view.getByTitle(/^Back to the unread/).waitFor();
+    await reads_on(() => page.keyboard.press("Alt+u"));
+
     await room_link(page, "lobby").click();
     await reads_on(open);
   });

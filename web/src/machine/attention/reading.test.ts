@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { markAsUnread, markAsRead, removeSeenLine } from "../rooms/catchingUp";
 import { finishJump, jumpToMessage } from "../rooms/jump";
-import { onMessagesSeen } from "./reading";
+import { onMessagesSeen, onMessagesSkipped } from "./reading";
 import { onScrolled, onRoomCovered } from "./unread";
 import { openRoom } from "../rooms/rooms";
 import { entry, only, wireMessages, wireMessage } from "../testFrames";
@@ -47,6 +47,18 @@ test("what was on the screen is read, and the New line stays meanwhile", () => {
   expect(client.room("lobby")).toMatchObject({ unread: 12, reading: { firstUnread: "bob.1" } });
   client.submitText("/join ops", "n1");
   expect(client.room("lobby").reading.firstUnread).toBe("bob.9");
+});
+
+test("scrolling that skips messages reads nothing at the end, until the reader is back", () => {
+  const client = inBacklog();
+  client.run(onMessagesSeen, "bob.1", "bob.5");
+  client.run(onMessagesSkipped, false);
+  client.run(onScrolled, "lobby", true);
+  client.run(onMessagesSeen, "bob.16", "bob.20");
+  expect(readsOf(client)).toEqual(["read_up_to bob.5"]);
+  client.run(onScrolled, "lobby", false);
+  client.run(onMessagesSeen, "bob.6", "bob.10");
+  expect(readsOf(client)).toEqual(["read_up_to bob.10"]);
 });
 
 test("a window that the user does not look at reads nothing", () => {

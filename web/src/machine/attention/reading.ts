@@ -1,10 +1,11 @@
 /**
- * Only what was on the screen is read, in rooms and in threads. Scrolling reads the messages that it passes. Every other
- * move, such as sending or going to the end, is a jump: nothing more is read until the first unread message is in view.
+ * Only what was on the screen is read, in rooms and in threads. Scrolling reads the messages that it shows. A move that
+ * skips messages, such as sending, going to the end or flinging the scrollbar, is a jump: nothing more is read until the
+ * first unread message is in view.
  */
 import { findMessage } from "../model/mergeMessages";
 import { isHeld, setJumped } from "../model/readState";
-import { currentRoom, isWatched, type Room, type State, type Message } from "../model/state";
+import { composerRoom, currentRoom, isWatched, type Room, type State, type Message } from "../model/state";
 import { isSentMessage } from "../model/timeline";
 import { hasPendingRequest, type UpdateContext } from "../model/updateContext";
 import { saveList } from "./mentions";
@@ -28,6 +29,12 @@ export function onMessagesSeen(context: UpdateContext, ...screen: Screen): void 
   markRead(context, room);
   if (room.unread > 0 && last.ts >= oldestTs && last.ts > (reading.readUpTo?.ts ?? 0))
     reading.readUpTo = { id: last.id, ts: last.ts, isPending: true };
+}
+
+/** The view of the room or the thread has moved down past messages that it has not shown. */
+export function onMessagesSkipped({ state }: UpdateContext, inThread: boolean): void {
+  const place = composerRoom(state, inThread);
+  if (place && (inThread || mayHaveUnread(state, place))) setJumped(place, true);
 }
 
 /**

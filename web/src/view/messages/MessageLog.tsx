@@ -17,6 +17,7 @@ import { finishJump } from "../../machine/rooms/jump";
 import { isIgnored } from "../../machine/attention/ignoring";
 import type { TimelineItem, Message, PresenceNotice, Room, State } from "../../machine/model/state";
 import { findMessage, keyOf, lastSent } from "../../machine/model/mergeMessages";
+import { onMessagesSkipped } from "../../machine/attention/reading";
 import { onScrolled } from "../../machine/attention/unread";
 import { hasPendingRequest, inCurrentRoom } from "../../machine/model/updateContext";
 import { type Folding, foldThreads } from "../../machine/threads/folding";
@@ -247,6 +248,7 @@ function toNavigableList(
     indexAtOffset: list.indexAtOffset,
     show: (index) => list.scrollToIndex(index, "nearest"),
     showNewest: () => {
+      run(onMessagesSkipped, false);
       list.scrollToIndex(newestIndex(room, isMessage), "nearest");
       if (room.history.hasNewer || !room.reading.following) run(inCurrentRoom, goToNewest);
     },

@@ -232,12 +232,12 @@ function FollowButton(): JSX.Element {
   );
 }
 
-/** Moves the focus from message to message with the arrow keys. */
+/** Moves the focus from message to message with the arrow keys, and to the last one with End. */
 function moveFocus(event: KeyboardEvent & { currentTarget: HTMLElement }): void {
-  const step = event.key === "ArrowDown" ? 1 : event.key === "ArrowUp" ? -1 : 0;
   const rows = [...event.currentTarget.querySelectorAll("article")];
   const at = rows.indexOf(event.target as HTMLElement);
-  if (step === 0 || at < 0 || event.altKey) return;
+  const to = { ArrowDown: at + 1, ArrowUp: at - 1, End: rows.length - 1 }[event.key];
+  if (to === undefined || at < 0 || event.altKey) return;
   event.preventDefault();
-  rows[at + step]?.focus();
+  rows[to]?.focus();
 }
