@@ -458,6 +458,7 @@ test("an owner bans and unbans somebody, and appoints an administrator; a banned
 
   chat.people("user", "ban", "rudi", "--yes");
   await reason.waitFor();
+  await expect(guest.locator("article[data-status=sent]")).toHaveCount(0);
   await guest.reload();
   await reason.waitFor();
   await guest.getByText(/ask an administrator to let you in again.*If your account was erased, ask for a new invitation/).waitFor();

@@ -177,7 +177,13 @@ test.each<ServerFrame>([
   });
   client.receive(frame);
   expect(JSON.stringify([state, [...state.offline.copy.rooms]])).not.toContain("secret");
-  expect([client.texts(), state.search.results.length, state.lossCount > 0]).toEqual([["m1"], 1, true]);
+  // A ban takes the public rooms too.
+  const kept = frame.type === "expelled" ? ["m1"] : [];
+  expect([client.texts(), state.search.results.length, state.lossCount > 0]).toEqual([
+    kept,
+    kept.length,
+    true,
+  ]);
 });
 
 test("a changed history reloads the shown room and its thread, and unloads the others", () => {

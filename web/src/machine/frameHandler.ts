@@ -10,6 +10,7 @@ import { onAround, onAroundRefused } from "./rooms/jump";
 import { onUnreadChanged } from "./rooms/unreadCounts";
 import { dropConnection, endConnection } from "./session/connection";
 import { leaveOldServer } from "./session/otherServer";
+import { onRemovedFromChat } from "./session/removal";
 import { onFitness } from "./session/failover";
 import { onMentioned, onMessageUpdate, onNewMessage, onSent, onTopic } from "./messages/messages";
 import {
@@ -275,9 +276,8 @@ function onDisconnect(context: UpdateContext, frame: Frame<"disconnect">): void 
     forgetTextsIn(state.attention, isPrivate);
   }
   // After `banned` and `kicked`, the web app must not reconnect by itself. `banned`: an administrator has removed the
-  // user, who can still read the loaded messages of public rooms. `kicked`: the chat is now closed to guests, and the
-  // sign-in page says how to get in.
-  if (frame.reason === "banned") endConnection(context, frame.message);
+  // user. `kicked`: the chat is now closed to guests, and the sign-in page says how to get in.
+  if (frame.reason === "banned") onRemovedFromChat(context, frame.message);
   if (frame.reason === "kicked") {
     endConnection(context, "");
     closeChat(context, frame.message);

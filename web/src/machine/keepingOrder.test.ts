@@ -7,7 +7,8 @@ import { retryNow } from "./session/connection";
 import { retryEntry } from "./messages/outbox";
 import { openRoom } from "./rooms/rooms";
 import { TestClient } from "./testClient";
-import { MY_UID, wireMessage } from "./testFrames";
+import { errorFrame, MY_UID, OWN, wireMessage } from "./testFrames";
+import { openThread } from "./threads/threads";
 
 const MUTED = {
   type: "error",
@@ -55,7 +56,7 @@ describe("somebody who is removed from the chat", () => {
     client.run(changeDraft, "half a thought");
     const effects = client.receive({ type: "disconnect", reason: "banned", message: REASON });
     const failed = { status: "failed", problem: REASON };
-    expect(client.messages().slice(1)).toMatchObject([failed, failed]);
+    expect(client.messages()).toMatchObject([failed, failed]);
     expect(client.outbox().map(({ nonce }) => nonce)).toEqual(["n1", "n2"]);
     expect(effects.filter(({ type }) => type === "save_outbox_entry")).toHaveLength(2);
     expect(client.state.toasts.map(({ text }) => text)).toEqual([REASON]);
@@ -66,6 +67,27 @@ describe("somebody who is removed from the chat", () => {
     client.run(retryEntry, "n2");
     expect(client.takeSent()).toMatchObject([{ type: "send", nonce: "n2", text: "second" }]);
   });
+
+  test.each(["at once", "at the next sign-in"])(
+    "the tab drops the messages, which may be erased: %s",
+    (when) => {
+      const client = TestClient.member([wireMessage(1, OWN), wireMessage(2)]);
+      client.run(openThread, "bob.2");
+      if (when === "at once") client.receive({ type: "disconnect", reason: "banned", message: REASON });
+      else {
+        client.loseConnection();
+        client.node.override("user_join", () => errorFrame("forbidden", { message: REASON }));
+        client.connect();
+      }
+      const { connection, thread, offline } = client.state;
+      expect([connection.phase, client.messages(), thread, offline.copy.rooms.size]).toEqual([
+        "ended",
+        [],
+        null,
+        0,
+      ]);
+    },
+  );
 
   test("a message that the user tries to send again is refused at once", () => {
     const client = TestClient.inLobby();

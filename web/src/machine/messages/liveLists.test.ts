@@ -22,7 +22,7 @@ const CHANGES: [string, ServerFrame, string[]][] = [
   ["a deletion", updateFrame(3, "bob.1", { deleted: true }), ["m2"]],
   ["expiry", { type: "expired", before: 1001 }, ["m2"]],
   ["lost access", { type: "expelled", room: "&leads" }, ["m1"]],
-  ["a ban", { type: "disconnect", reason: "banned", message: "banned" }, ["m1"]],
+  ["a ban", { type: "disconnect", reason: "banned", message: "banned" }, []],
 ];
 const TWO_ROOMS = [wireMessage(1), wireMessage(2, { room: "&leads" })];
 

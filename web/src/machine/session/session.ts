@@ -9,6 +9,7 @@ import { openMessageLink } from "../rooms/jump";
 import { followRename } from "../rooms/renames";
 import { requestFirstCounts } from "../rooms/unreadCounts";
 import { leaveOtherServer } from "./otherServer";
+import { onRemovedFromChat } from "./removal";
 import { requestDirectory } from "./directory";
 import { joinCurrentRoom, openRoom } from "../rooms/rooms";
 import { ALL_ROOMS, initialState, newSignInForm, type State } from "../model/state";
@@ -174,7 +175,7 @@ export function onSessionRefused(
     endUser(context, name);
     return askForPassword(state, name, form.notice ?? SIGNED_OUT_NOTICE);
   }
-  if (error.code === "forbidden" && refusedToken !== null) return endConnection(context, error.message);
+  if (error.code === "forbidden" && refusedToken !== null) return onRemovedFromChat(context, error.message);
   const passesByItself = ["unavailable", "internal", "too_many_connections"].includes(error.code);
   if (passesByItself || refusedToken !== null || (error.code === "rate_limited" && password === null)) {
     form.problem = state.me === null ? error.message : null;

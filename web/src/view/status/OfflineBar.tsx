@@ -27,7 +27,7 @@ export function OfflineBar(): JSX.Element {
             {/* An administrator has removed the user, so a button to try again would not help. The node tells an
                 erased person the same as a banned one. */}
             <p class="remote">
-              {sanitizeLine(state.connection.endReason)}. You can still read and copy what is loaded. To come
+              {sanitizeLine(state.connection.endReason)}. You can still copy what you have not sent. To come
               back, ask an administrator to let you in again, and then reload the web app. If your account was
               erased, ask for a new invitation instead.
             </p>
