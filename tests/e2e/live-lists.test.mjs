@@ -114,6 +114,42 @@ test("every open view follows an edit, a deletion and lost access", async ({ bro
   expect(seen).toEqual([]);
 });
 
+test("every list shows what waits in the outbox", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end);
+  const maya = await team.member("maya", "lobby");
+  const ivo = await team.member("ivo", "lobby");
+  const page = await team.sign_in("maya");
+  // The web app's changes get lost on their way, while its lists still load.
+  await page.routeWebSocket(/\/ws\b/, (socket) => {
+    const server = socket.connectToServer();
+    socket.onMessage((text) => /"type":"(edit|react)"/.test(text) || server.send(text));
+  });
+  await page.reload();
+  await choose(page, { "sketch.png": png(40, 30) });
+  await say(page, "plan one");
+  await article(page, "plan one").and(page.locator("[data-status=sent]")).waitFor();
+  const { id } = (await maya.ask({ type: "history", room: "lobby" })).messages.at(-1);
+  await ivo.send("see above", { reply_to: id });
+  await maya.ask({ type: "save", id });
+  await article(page, "plan one").getByRole("button", { name: /1 reply/ }).waitFor();
+  await composer(page).press("ArrowUp");
+  await expect(composer(page)).toHaveValue("plan one");
+  await say(page, "plan two");
+  await article(page, "plan two").hover();
+  await click(page, "More actions");
+  await page.getByRole("menuitem", { name: /^Pin/ }).click();
+
+  // The user's own message is no mention, and the viewer is no list.
+  for (const [name, view] of Object.entries(VIEWS).filter(([name]) => !["mentions", "viewer"].includes(name)))
+    await test.step(name, async () => {
+      await view.open(page);
+      const shown = side_panel(page, view.title);
+      await expect(shown).toContainText("Waiting to be sent: your edit, your pin");
+      if (!view.shows_only_files) await expect(shown).toContainText("plan two");
+      await shown.getByRole("button", { name: /^Close/ }).click();
+    });
+});
+
 test("search results follow their label, and a deletion in a room that the user has not joined", async ({ browser, on_end }) => {
   const team = await empty_team(browser, on_end);
   await team.member("maya", "lobby", "alpha", "gamma");

@@ -6,6 +6,7 @@ import { changeDraft, submitDraft, toggleReaction } from "./composer";
 import { startEdit } from "./editing";
 import { addToOutbox } from "./outbox";
 import { OVERDUE_MS, overdueChanges, withWaiting } from "./waiting";
+import { waitingPins, waitingReminders } from "./waitingAdditions";
 
 type Body = OutboxEntry["body"];
 
@@ -80,4 +81,21 @@ test("an emptied edit is not saved, and the composer says why", () => {
   client.run(startEdit, id);
   client.submitText(" ", "n1");
   expect([client.outbox(), client.lobby.draft.editing, client.lobby.note?.tone]).toEqual([[], id, "warn"]);
+});
+
+test("a waiting pin adds its message to the room's pins, until it is taken back", () => {
+  const client = offline();
+  client.run(addToOutbox, "lobby", "n1", { kind: "react", id, emoji: "📌", on: true });
+  expect([waitingPins(client.state, "lobby"), waitingPins(client.state, "ops")]).toMatchObject([
+    [{ id }],
+    [],
+  ]);
+  client.run(addToOutbox, "lobby", "n2", { kind: "react", id, emoji: "📌", on: false });
+  expect(waitingPins(client.state, "lobby")).toEqual([]);
+});
+
+test("a waiting reminder adds its message to the saved ones", () => {
+  const client = offline();
+  client.run(addToOutbox, "lobby", "n1", EXAMPLES.remind);
+  expect(waitingReminders(client.state)).toMatchObject([{ message: { id }, remindAt: 1 }]);
 });

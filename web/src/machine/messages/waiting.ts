@@ -13,12 +13,25 @@ export function waitingEntries({ outbox }: State, id: string): OutboxEntry[] {
   return outbox.filter(({ body, problem }) => body.kind !== "send" && body.id === id && problem === null);
 }
 
+/** Returns the text of the message's last waiting edit, if it has one. */
+export function waitingText(state: State, id: string): string | undefined {
+  return waitingEntries(state, id)
+    .flatMap(({ body }) => (body.kind === "edit" ? body.text : []))
+    .at(-1);
+}
+
+/** Returns whether the user has to wait for this entry. */
+export function isOverdue(state: State, { made }: OutboxEntry): boolean {
+  return !hasNode(state) || state.updatedAt - made >= OVERDUE_MS;
+}
+
 /** Returns the message with the text and the reactions that it will have when the outbox is empty. */
 export function withWaiting(state: State, stored: Message): Message {
   const me = state.me?.name ?? "";
-  let message = stored;
-  for (const { body } of stored.deleted ? [] : waitingEntries(state, stored.id)) {
-    if (body.kind === "edit") message = { ...message, text: body.text };
+  if (stored.deleted) return stored;
+  const text = waitingText(state, stored.id);
+  let message = text === undefined ? stored : { ...stored, text };
+  for (const { body } of waitingEntries(state, stored.id)) {
     if (body.kind !== "react") continue;
     const names = (message.reactions[body.emoji] ?? []).filter((name) => name !== me);
     if (body.on) names.push(me);
@@ -29,9 +42,7 @@ export function withWaiting(state: State, stored: Message): Message {
 
 /** Returns the words for each change of this message that the user has to wait for. */
 export function overdueChanges(state: State, id: string): string[] {
-  const overdue = waitingEntries(state, id).filter(
-    ({ made }) => !hasNode(state) || state.updatedAt - made >= OVERDUE_MS,
-  );
+  const overdue = waitingEntries(state, id).filter((entry) => isOverdue(state, entry));
   // Only the last of several changes to one reaction counts.
   const lastOfEach = new Map(
     overdue.map(({ body }) => [body.kind === "react" ? body.emoji : body.kind, body]),

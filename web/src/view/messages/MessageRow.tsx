@@ -6,7 +6,7 @@ import { isIgnored } from "../../machine/attention/ignoring";
 import { notifiesUser } from "../../machine/attention/mentions";
 import { currentRoom, type Message, type Room, type TimelineItem } from "../../machine/model/state";
 import { findMessage, keyOf } from "../../machine/model/mergeMessages";
-import { overdueChanges, waitingEntries, withWaiting } from "../../machine/messages/waiting";
+import { waitingEntries, withWaiting } from "../../machine/messages/waiting";
 import { showInThread } from "../../machine/threads/threads";
 import { MESSAGE_GROUP_US } from "../../protocol/limits";
 import { sanitizeLine, sanitizeText } from "../../text/sanitize";
@@ -25,6 +25,7 @@ import { Attachments, textWithoutLinks } from "../files/Attachments";
 import { MessageActions } from "./MessageActions";
 import { Reactions } from "./Reactions";
 import { SendFailure } from "./SendFailure";
+import { WaitingLine } from "./WaitingLine";
 import { setOverlay } from "../../machine/panels/ui";
 import type { UrgentMessage } from "../../protocol/generated";
 import { OfflineUrgentLine, UrgentLine } from "../attention/urgent";
@@ -54,7 +55,6 @@ interface MessageRowProps {
 export function MessageRow(props: MessageRowProps): JSX.Element {
   const { state } = useChat();
   const message = createMemo(() => withWaiting(state, props.message));
-  const overdue = () => overdueChanges(state, props.message.id).join(", ");
   const own = () => message().status !== "sent" || message().uid === state.me?.uid;
   const inThread = () => props.room.threadId !== null;
   const replyTo = () => (message().replyTo === props.room.threadId ? null : message().replyTo);
@@ -121,11 +121,7 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
       {isUrgentInCopy() && <OfflineUrgentLine room={props.room} message={message()} />}
       {isBroadcast() && <BroadcastLine id={message().id} inThread={inThread()} />}
       <Reactions message={message()} isUrgent={urgent() !== undefined || isUrgentInCopy()} />
-      {overdue() !== "" && (
-        <p role="status" class="remote text-xs text-warn">
-          <Clock class="inline size-3.5 align-[-0.15em]" /> Waiting to be sent: {sanitizeLine(overdue())}
-        </p>
-      )}
+      {state.outbox.length > 0 && <WaitingLine id={props.message.id} />}
       {replies() > 0 && <ThreadSummaryLine replies={replies()} room={props.room} message={message()} />}
       {props.active && message().status === "sent" && !message().deleted && (
         <MessageActions message={message()} own={own()} inThread={inThread()} />

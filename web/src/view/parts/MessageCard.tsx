@@ -1,5 +1,6 @@
 /** A message in a list outside its room, such as the pins. A click shows the message in its room. */
 import { For, type JSX } from "solid-js";
+import { waitingText } from "../../machine/messages/waiting";
 import { placeName } from "../../machine/model/state";
 import { setPanel } from "../../machine/panels/ui";
 import { jumpToMessage } from "../../machine/rooms/jump";
@@ -26,10 +27,11 @@ export function MessageCard(props: {
   isUnread?: boolean;
   /** Shows the whole message with its formatting, in place of an excerpt. */
   isWhole?: boolean;
+  hidesFiles?: boolean;
 }): JSX.Element {
   const { state, run } = useChat();
-  const text = () => sanitizeText(props.message.text ?? "");
-  const files = () => attachmentsOf(props.message.id, text());
+  const text = () => sanitizeText(waitingText(state, props.message.id) ?? props.message.text ?? "");
+  const files = () => (props.hidesFiles ? [] : attachmentsOf(props.message.id, text()));
   const go = () => {
     // On narrow screens, the panel covers the room.
     if (!matchMedia("(min-width: 64rem)").matches) run(setPanel, "none");

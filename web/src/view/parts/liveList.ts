@@ -20,6 +20,8 @@ export interface ListSource<T> {
   messagesOf: (entry: T) => ListedMessage[];
   /** Returns values of which one changes whenever a message joins or leaves this kind of list, as by being pinned. */
   membership: () => unknown[];
+  /** Returns the entries that the outbox is about to add. They stand first. */
+  waiting?: () => T[];
 }
 
 /** A page may be empty although older ones are not. The list asks for this many in a row by itself. */
@@ -70,5 +72,13 @@ export function createLiveList<T extends { id: string }>(state: State, source: L
   const membership = createMemo(() => JSON.stringify([state.offline.isShown, source.membership()]));
   createEffect(on(membership, reloadSoon, { defer: true }));
 
-  return { list, isLoading, reload, loadOlder };
+  // The store keeps an entry's object, and so its row, while the outbox changes.
+  const [waiting, setWaiting] = createStore<T[]>([]);
+  createEffect(() => setWaiting(reconcile(source.waiting?.() ?? [])));
+  const entries = createMemo(() => [
+    ...waiting.filter(({ id }) => !list.messages.some((listed) => listed.id === id)),
+    ...list.messages,
+  ]);
+
+  return { list, entries, isLoading, reload, loadOlder };
 }

@@ -1,6 +1,7 @@
 /** The messages that the user has saved for later, with their reminders. */
 import type { JSX } from "solid-js";
 import { forgetMessage } from "../../machine/messages/saving";
+import { waitingReminders } from "../../machine/messages/waitingAdditions";
 import { hasNode } from "../../machine/model/state";
 import { setOverlay } from "../../machine/panels/ui";
 import { openRoom } from "../../machine/rooms/rooms";
@@ -44,6 +45,14 @@ export function SavedPanel(): JSX.Element {
         load={load}
         messagesOf={(entry) => [entry.message]}
         membership={() => [state.attention.savedChanges]}
+        waiting={() =>
+          waitingReminders(state).map(({ message, remindAt }) => ({
+            id: message.id,
+            message,
+            saved_at: message.ts,
+            remind_at: remindAt,
+          }))
+        }
         problem={state.offline.isShown ? null : problem()}
         empty="Choose “Save for later” or “Remind me…” in the menu of a message. Only you see this list."
       >

@@ -1,5 +1,6 @@
 /** The search panel, beside the room or, on narrow screens, over it. */
 import { createEffect, createSignal, For, on, onCleanup, onMount, Show, type JSX } from "solid-js";
+import { waitingText } from "../../machine/messages/waiting";
 import { jumpToMessage } from "../../machine/rooms/jump";
 import { loadMoreResults, refreshResults, startSearch } from "../../machine/panels/search";
 import { placeName } from "../../machine/model/state";
@@ -12,6 +13,7 @@ import { fullTime, isoTime } from "../../text/time";
 import { Avatar } from "../parts/Avatar";
 import { formatMoment } from "../parts/displayTime";
 import { useChat } from "../context";
+import { WaitingLine } from "../messages/WaitingLine";
 import { Close, Magnifier } from "../parts/icons";
 import { useListChanges } from "../parts/useListChanges";
 import { toOneLine } from "../../text/oneLine";
@@ -212,6 +214,7 @@ function SearchHelp(): JSX.Element {
 function SearchResult(props: { message: WireMessage; query: string }): JSX.Element {
   const { state, run } = useChat();
   const message = props.message;
+  const text = () => sanitizeText(waitingText(state, message.id) ?? message.text ?? "");
   const room = () => sanitizeLine(placeName(state, message.room));
   const go = () => {
     // On narrow screens, the search panel covers the room. So the panel closes before the web app shows the message.
@@ -220,6 +223,7 @@ function SearchResult(props: { message: WireMessage; query: string }): JSX.Eleme
   };
   return (
     <li>
+      <WaitingLine id={message.id} class="px-2 pt-1" />
       <button class="flex w-full gap-2.5 rounded-lg px-2 py-2 text-left hover:bg-hover" onClick={go}>
         <Avatar uid={message.uid} name={message.from} class="mt-0.5 size-7 text-xs leading-7" />
         <span class="min-w-0 flex-1">
@@ -235,7 +239,7 @@ function SearchResult(props: { message: WireMessage; query: string }): JSX.Eleme
             </time>
           </span>
           <span class="remote line-clamp-4 text-sm">
-            <For each={highlightMatches(toOneLine(sanitizeText(message.text ?? "")), props.query)}>
+            <For each={highlightMatches(toOneLine(text()), props.query)}>
               {(segment) => (segment.isMatch ? <mark>{segment.text}</mark> : segment.text)}
             </For>
           </span>

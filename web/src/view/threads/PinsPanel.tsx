@@ -2,12 +2,14 @@
 import { For, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
 import { isIgnored } from "../../machine/attention/ignoring";
+import { waitingText, withWaiting } from "../../machine/messages/waiting";
+import { waitingPins } from "../../machine/messages/waitingAdditions";
 import { hasNode, placeName, type Room } from "../../machine/model/state";
 import { fromWire } from "../../machine/model/wireMessages";
 import { pinnedBy, setPinned } from "../../machine/threads/pins";
 import { openThread } from "../../machine/threads/threads";
 import type { WireMessage } from "../../protocol/frames";
-import { attachmentsOf, splitLinks } from "../../text/fileLinks";
+import { attachmentsOf } from "../../text/fileLinks";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { CopiedFile } from "../files/CopiedFile";
@@ -37,11 +39,17 @@ export function PinsPanel(props: { room: Room }): JSX.Element {
     const messages = page.messages.filter(({ from, uid }) => !isIgnored(state, from, uid));
     return { messages, next: page.more ? page.messages.at(-1)?.ts : undefined };
   };
+  /** Returns who has pinned the message, or is about to. */
+  const pinners = (message: WireMessage) => {
+    const stored = fromWire(message);
+    return [...new Set([stored, withWaiting(state, stored)].flatMap(pinnedBy))];
+  };
   return (
     <SidePanel title="Pinned messages" detail={sanitizeLine(placeName(state, props.room.name))}>
       <MessageCards
         load={load}
         messagesOf={(message) => [message]}
+        waiting={() => waitingPins(state, props.room.name)}
         // Without a node, the offline copy lets messages expire by itself.
         membership={() => [props.room.pinChanges, hasNode(state) ? 0 : props.room.expiredBefore]}
         problem={state.offline.isShown && state.offline.copy.rooms.has(props.room.name) ? null : problem()}
@@ -51,8 +59,7 @@ export function PinsPanel(props: { room: Room }): JSX.Element {
           <>
             <Pin room={props.room.name} message={message} />
             <p class="remote flex items-center gap-1 border-b border-line px-2 pb-2 text-xs text-muted">
-              Pinned by{" "}
-              {joinNames(pinnedBy(fromWire(message)).map((name) => state.directory.markedName(name)))} ·
+              Pinned by {joinNames(pinners(message).map((name) => state.directory.markedName(name)))} ·
               <button
                 class="min-h-6 rounded px-1 underline hover:text-ink pointer-coarse:min-h-11"
                 onClick={(event) => {
@@ -74,19 +81,12 @@ export function PinsPanel(props: { room: Room }): JSX.Element {
 /** A pinned message with what the offline copy knows of its files and replies, which may correct it. */
 function Pin(props: { room: string; message: WireMessage }): JSX.Element {
   const { state, run } = useChat();
-  const text = () => props.message.text ?? "";
+  const text = () => waitingText(state, props.message.id) ?? props.message.text ?? "";
   const files = () => (state.offline.isShown ? attachmentsOf(props.message.id, text()) : []);
   const thread = () => state.offline.copy.thread(props.room, props.message.id);
   return (
     <>
-      <MessageCard
-        isWhole
-        message={
-          files().length > 0
-            ? { ...props.message, text: splitLinks(props.message.id, text()).text }
-            : props.message
-        }
-      />
+      <MessageCard isWhole message={props.message} hidesFiles={state.offline.isShown} />
       <div class="space-y-1.5 px-2 pb-1 empty:hidden">
         <For each={files()}>{(file) => <CopiedFile file={file} />}</For>
         {thread().replies > 0 && (

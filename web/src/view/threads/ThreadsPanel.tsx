@@ -1,8 +1,10 @@
 /** The threads that the user follows, in all rooms, the last active first. */
 import { type JSX } from "solid-js";
+import { waitingText } from "../../machine/messages/waiting";
 import { placeName } from "../../machine/model/state";
 import { openThreadIn } from "../../machine/threads/following";
 import type { ReplyExcerpt, ThreadState } from "../../protocol/generated";
+import { toOneLine } from "../../text/oneLine";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { useRequests } from "../parts/accountParts";
@@ -33,6 +35,10 @@ export function ThreadsPanel(): JSX.Element {
     });
     return page && { messages: page.threads.map(toListed), next: page.next };
   };
+  const excerpt = ({ id, text }: { id: string; text: string }) => {
+    const edited = waitingText(state, id);
+    return sanitizeLine(edited === undefined ? text : toOneLine(edited));
+  };
   return (
     <SidePanel title="Threads">
       <MessageCards
@@ -60,7 +66,7 @@ export function ThreadsPanel(): JSX.Element {
               class={`remote line-clamp-2 text-sm ${thread.text === "" ? "text-muted italic" : ""}`}
               dir="auto"
             >
-              {sanitizeLine(thread.text) || "The first message was deleted."}
+              {excerpt(thread) || "The first message was deleted."}
             </span>
             {thread.newest_reply && (
               <span class="remote my-1 line-clamp-2 border-l-2 border-line pl-2 text-sm text-muted">
@@ -73,7 +79,7 @@ export function ThreadsPanel(): JSX.Element {
                     ),
                   )}
                 </span>{" "}
-                <bdi>{sanitizeLine(thread.newest_reply.text)}</bdi>
+                <bdi>{excerpt(thread.newest_reply)}</bdi>
               </span>
             )}
             <span class="mt-0.5 flex items-center gap-2 text-xs">
