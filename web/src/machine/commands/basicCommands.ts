@@ -8,7 +8,7 @@ import { findRoom, isConversation, isDirect, titleOf, type ComposerNote, type Ro
 import type { UpdateContext } from "../model/updateContext";
 import { setTheme } from "../panels/settings";
 import { setOverlay } from "../panels/ui";
-import { requestAnswer } from "../people/accountRequests";
+import { requestAnswer, requestWithToast } from "../people/accountRequests";
 import { roomPeople } from "../people/roomMembers";
 import { markAsRead } from "../rooms/catchingUp";
 import { toggleFavourite, toggleIgnore, toggleMute } from "../rooms/muting";
@@ -155,7 +155,7 @@ export function topic(context: UpdateContext, room: Room, argument: string): Com
   return null;
 }
 
-/** Opens the dialog for a new password. `/password undo` opens the list of devices, which asks before it undoes a reset. */
+/** Opens the dialog for a new password. `/password undo` restores the password that another device has replaced. */
 export function openPasswordDialog(
   context: UpdateContext,
   room: Room,
@@ -166,7 +166,13 @@ export function openPasswordDialog(
     room.draft.text = "/password";
     return warningNote("Your password is unchanged. Press Enter, and type the new one in the dialog.");
   }
-  setOverlay(context, { kind: argument === "undo" ? "devices" : "password" });
+  if (argument === "") setOverlay(context, { kind: "password" });
+  else
+    requestWithToast(
+      context,
+      { type: "password", undo: true },
+      "Your old password works again, and the device that replaced it is signed out.",
+    );
   return null;
 }
 

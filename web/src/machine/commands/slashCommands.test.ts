@@ -26,6 +26,12 @@ describe("a line with a slash", () => {
     }
   });
 
+  test("/password undo restores the old password", () => {
+    const client = TestClient.member();
+    client.submitText("/password undo", "n1");
+    expect(client.takeSent()).toContainEqual(expect.objectContaining({ type: "password", undo: true }));
+  });
+
   test("/password rejects a password, and the browser keeps nothing of it", () => {
     const client = TestClient.inLobby();
     client.submitText("/password tea at four", "n1");

@@ -44,6 +44,30 @@ test("/invite with a name brings that person into the room, and makes no invitat
   expect(client.state.overlay.kind).toBe("none");
 });
 
+test.each([
+  ["/invite", []],
+  ["/invite Lobby", ["lobby"]],
+  ["/invite #ops, &leads", ["ops", "&leads"]],
+])("%s creates an invitation to the chat, if the user is an administrator", (line, rooms) => {
+  const client = started();
+  client.state.rank = "member";
+  client.submitText(line, "n1");
+  expect([client.state.overlay.kind, client.lobby.note?.tone]).toEqual(["none", "warn"]);
+  client.state.rank = "administrator";
+  client.submitText(line, "n2");
+  expect(client.state.overlay).toMatchObject({ kind: "change", change: { action: "invite", rooms } });
+});
+
+test("/invite does nothing with both people and rooms", () => {
+  const client = started();
+  client.submitText("/invite bob lobby", "n1");
+  expect([client.takeSent(), client.state.overlay.kind, client.lobby.note?.tone]).toEqual([
+    [],
+    "none",
+    "warn",
+  ]);
+});
+
 test("ignoring and reactions follow a member through a new name", () => {
   const client = started();
   client.submitText("/ignore bob", "n1");

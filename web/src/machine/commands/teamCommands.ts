@@ -4,7 +4,7 @@ import { momentText } from "../../text/time";
 import { statusEnd } from "../people/status";
 import { joinRoom } from "../rooms/joining";
 import { nearestPlace } from "../rooms/typedNames";
-import { beginChange, externalTerms, showList } from "./administrationCommands";
+import { beginChange, externalTerms } from "./administrationCommands";
 import type { ClientFrame } from "../../protocol/frames";
 import { changeDraft } from "../messages/composer";
 import { goToNewest } from "../messages/history";
@@ -17,11 +17,13 @@ import {
   isPrivate,
   type ComposerNote,
   type Room,
+  type State,
 } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { setOverlay } from "../panels/ui";
 import { requestAnswer } from "../people/accountRequests";
 import { hasName, knownPeople } from "../people/knownPeople";
+import { isAdministrator } from "../people/personActions";
 import { addMembers } from "../people/roomMembers";
 import { addConversation } from "../rooms/conversations";
 import { openRoom } from "../rooms/rooms";
@@ -120,15 +122,33 @@ function sendFirst(context: UpdateContext, name: string, text: string, nonce: st
   addToOutbox(context, name, nonce, { kind: "send", text, replyTo: null });
 }
 
-/** Brings people into the room. Without names, opens the invitations to the chat. */
+/** Brings people into the room. With rooms or nothing instead of people, creates an invitation to the chat. */
 export function invite(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
+  const { state } = context;
   const words = wordsOf(argument);
   const at = words.findIndex((word) => /^(--)?external$/.test(word));
   if (at === 0 && !isConversation(room)) words.unshift(room.name);
-  if (at < 0 && argument !== "") return add(context, room, argument);
-  if (at < 0) return showList(context, "invitations");
-  const { add: rooms, until } = externalTerms(words);
-  return beginChange(context, "Invite an external member", { action: "invite_external", rooms, until });
+  if (at >= 0) {
+    const { add: rooms, until } = externalTerms(words);
+    return beginChange(context, "Invite an external member", { action: "invite_external", rooms, until });
+  }
+  const isRoom = (word: string) => namesRoom(state, word);
+  // Only the node can tell whether an unknown word is a person's name, so it counts as one.
+  const person = words.find((word) => !isRoom(word));
+  if (person !== undefined && words.some(isRoom))
+    return warningNote(`${person} is not a room: /invite takes either people or rooms.`);
+  if (person !== undefined) return add(context, room, argument);
+  if (!isAdministrator(state.rank))
+    return warningNote(
+      "Only administrators can invite new people. /invite @NAME brings somebody into this room.",
+    );
+  return beginChange(context, "Invite somebody", { action: "invite", rooms: words.map(roomNamed) });
+}
+
+/** A word without a sign means the room, also if a person has that name. */
+function namesRoom({ rooms, otherRooms }: State, word: string): boolean {
+  if (/^[#&@]/.test(word)) return !word.startsWith("@");
+  return [...rooms, ...otherRooms].some(({ name }) => name === roomNamed(word));
 }
 
 /** Adds people to a room. A conversation's people are fixed, so there it begins a new conversation. */

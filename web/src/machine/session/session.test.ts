@@ -255,8 +255,6 @@ test("the user learns once that another device has replaced a lost password", ()
   client.state.toasts = [];
   client.receive(replaced);
   expect(client.state.toasts).toEqual([]);
-  client.submitText("/password undo", "1");
-  expect(client.state.overlay).toEqual({ kind: "devices" });
 });
 
 describe("a new name", () => {
