@@ -46,7 +46,9 @@ export class WebApp extends Client {
     this.count();
     for (const room of this.others()) if (has_write(room)) this.join(room, FIRST_MESSAGES);
     this.ask_directory();
-    this.ask_later({ type: "notify" });
+    this.ask_later({ type: "notify" }, (settings) => {
+      if (settings?.type === "notify" && !settings.zone) this.ask({ type: "notify", zone: "UTC" });
+    });
     this.ask_later({ type: "team" });
     this.ask_attention_state();
     for (const room of this.others()) if (room.phase === "out") this.join(room, FIRST_MESSAGES);

@@ -427,12 +427,21 @@ export class TestNode {
     return this.notices({ type: "unread_changed", room, ...(only_read && { only_read }) });
   }
 
-  private changeNotify({ room, level, words, ignore, pause, quiet }: RequestOf<"notify">): ServerFrame[] {
+  private changeNotify({
+    room,
+    level,
+    words,
+    ignore,
+    pause,
+    quiet,
+    zone,
+  }: RequestOf<"notify">): ServerFrame[] {
     if ((pause ?? quiet) !== undefined) throw new Error("the fake node knows no pauses and no quiet hours");
     const { notify } = this;
     this.isWatcher = true;
     if (room && level) notify.levels[room] = level;
     if (words) notify.words = words;
+    if (zone) notify.zone = zone;
     if (ignore)
       notify.ignore = ignore.map((user) => ({
         ...this.named(user),
@@ -441,7 +450,7 @@ export class TestNode {
     const changesCounts = Boolean(words ?? ignore);
     notify.stored ||= changesCounts;
     const frame = { ...(this.isMember && { key: "a2V5" }), ...notify };
-    return this.settings(frame, changesCounts || level !== undefined, changesCounts);
+    return this.settings(frame, changesCounts || (level ?? zone) !== undefined, changesCounts);
   }
 
   /** A change of settings reaches all of mia's sessions, also the one that has made it. */

@@ -1,5 +1,6 @@
 /** Keeps the levels of rooms, "do not disturb" and the quiet hours as the node has them, and saves them in the browser. */
 import type { ClientFrame, Frame } from "../../protocol/frames";
+import { localZone } from "../../text/zones";
 import type { AlertSettings, Alerts } from "../model/alertState";
 import { nodeTime } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
@@ -27,8 +28,18 @@ export function onAlertSettings(context: UpdateContext, frame: Frame<"notify">):
     ...(frame.paused_until === undefined ? {} : { pausedUntil: frame.paused_until }),
     ...(frame.quiet === undefined ? {} : { quiet: { hours: frame.quiet, zone: frame.zone ?? "UTC" } }),
   };
+  // This comes first, so that the zone of waiting quiet hours replaces it.
+  if (frame.zone === undefined) storeOwnZone(context);
   storeLocalChanges(context, before);
   saveAlertSettings(context);
+}
+
+/** Gives an account without a time zone that of this device, because the node writes the times of its notices in it. */
+function storeOwnZone(context: UpdateContext): void {
+  const { state } = context;
+  if (!nodeKeepsSettings(state) || state.alerts.zoneSentIn === state.sessionCount) return;
+  state.alerts.zoneSentIn = state.sessionCount;
+  context.ask({ type: "notify", zone: localZone() }, () => {});
 }
 
 /** Changes settings on this device only. */

@@ -204,8 +204,8 @@ describe("changes that no node has stored", () => {
     const client = changedLocally();
     client.state.isMember = true;
     client.takeSent();
-    client.receive(notifyFrame({ levels: { lobby: "none" } }));
-    client.receive(notifyFrame({ levels: { lobby: "none" } }));
+    client.receive(notifyFrame({ levels: { lobby: "none" }, zone: "UTC" }));
+    client.receive(notifyFrame({ levels: { lobby: "none" }, zone: "UTC" }));
     expect(only("notify", client.takeSent())).toMatchObject([{ pause: 60 }, { quiet: "22:00-07:00" }]);
   });
 });

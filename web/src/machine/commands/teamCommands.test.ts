@@ -82,7 +82,7 @@ test("ignoring and reactions follow a member through a new name", () => {
 
 test("the settings that a browser has kept go to a node that has none", () => {
   const client = new TestClient();
-
+  client.node.notify.zone = "UTC";
   const sent = client.startAsMember({
     lists: { ...emptyLists(), ignored: ["bob", "stranger"], keywords: ["oncall"] },
   });

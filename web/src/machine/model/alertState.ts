@@ -38,6 +38,8 @@ export interface Alerts {
   targets: Frame<"notify">["targets"];
   kinds: Frame<"notify">["kinds"];
   push?: Push | undefined;
+  /** The `sessionCount` at which the web app has sent its time zone. A node may refuse a zone that it does not know. */
+  zoneSentIn?: number;
   /** Whether a mention or a direct message has arrived since the web app was loaded. */
   wasNotified?: boolean;
   /** When this tab was hidden, and when the user last showed up in another client, in milliseconds. */

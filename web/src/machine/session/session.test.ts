@@ -224,6 +224,8 @@ describe("choosing a password", () => {
       "preferences",
       "notify",
       "team",
+      // The new account gets its time zone.
+      "notify",
       "groups",
       "followed_threads",
       "unread",
