@@ -11,6 +11,7 @@ import { Pin, Smile } from "../parts/icons";
 import { joinNames } from "../parts/noticeText";
 import { pinnedBy } from "../../machine/threads/pins";
 import { isArchived } from "../../machine/model/roomStates";
+import { votersOf } from "../../machine/messages/votes";
 import { reactionEffect } from "../../machine/messages/reactionEffect";
 
 /** Maximum number of names to list in a reaction's tooltip. */
@@ -18,14 +19,16 @@ const REACTORS_NAMED_MAX = 12;
 
 export function Reactions(props: { message: Message; isUrgent: boolean }): JSX.Element {
   const { state, run } = useChat();
-  const names = (emoji: string) => props.message.reactions[emoji] ?? [];
+  const names = (emoji: string) => votersOf(props.message, emoji);
   // The list has only the emoji, so that a button keeps the focus when its count changes.
   const shown = () =>
     Object.keys(props.message.reactions).filter(
-      (emoji) => names(emoji).length > 0 && emoji !== PIN && !(props.isUrgent && emoji === URGENT_SIGN),
+      (emoji) =>
+        props.message.reactions[emoji]?.length && emoji !== PIN && !(props.isUrgent && emoji === URGENT_SIGN),
     );
   const caption = (emoji: string) =>
     [names(emoji).length, reactionEffect(state, props.message, emoji)?.offer].filter(Boolean).join(" · ");
+  const who = (emoji: string) => (names(emoji).length > 0 ? reactorNames(names(emoji), state) : "nobody yet");
   const mine = (emoji: string) => names(emoji).includes(state.me?.name ?? "");
   return (
     <>
@@ -43,12 +46,12 @@ export function Reactions(props: { message: Message; isUrgent: boolean }): JSX.E
                 class={`flex min-h-6.5 items-center gap-1 rounded-full border px-2 py-px text-xs pointer-coarse:min-h-9 ${mine(emoji) ? "border-accent bg-accent-soft text-accent" : "border-line bg-shade hover:bg-hover"}`}
                 disabled={isArchived(state, state.current)}
                 aria-pressed={mine(emoji)}
-                aria-label={`${sanitizeLine(emoji)} ${caption(emoji)}: ${reactorNames(names(emoji), state)}`}
-                title={reactorNames(names(emoji), state)}
+                aria-label={`${sanitizeLine(emoji)} ${caption(emoji)}: ${who(emoji)}`}
+                title={who(emoji)}
                 onClick={() => run(toggleReaction, props.message.id, emoji, newNonce())}
               >
                 <span class="remote emoji max-w-24 truncate">{sanitizeLine(emoji)}</span>
-                <span>{caption(emoji)}</span>
+                {caption(emoji) && <span>{caption(emoji)}</span>}
               </button>
             )}
           </For>
