@@ -16,7 +16,7 @@ import type { Frame } from "../protocol/frames";
 import { linkedMessage, messageLink } from "../text/messageLink";
 import { asSentence } from "../text/sentence";
 import { NAMESPACE } from "../transport/address";
-import { signInAgain } from "./codeRequests";
+import { signInAgain } from "./httpRequests";
 import { fetchProvider, finishSignOn, type Choice, type Provider, type Refusal } from "./signOnRequests";
 import { endToken } from "./signOut";
 import { loadSavedState } from "./storage";

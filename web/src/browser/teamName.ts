@@ -1,5 +1,5 @@
 /** Asks for the team's name before anybody has signed in. */
-import { lookUpTeam } from "./codeRequests";
+import { lookUpTeam } from "./httpRequests";
 import type { Run } from "../machine/model/actionTypes";
 import { setTeamName } from "../machine/session/team";
 

@@ -2,7 +2,7 @@
  * Reads the lengths of time and the future times that people type, in the user's time zone. `src/protocol/texts/times.rs`
  * does the same for the other programs, and both are tested with `tests/cases/times.json`.
  */
-import { parseDateTime } from "./searchDates";
+import { parseDateTime } from "./dateTime";
 
 /** Each unit's spellings and seconds, the longest first. A month and a year have their greatest lengths. */
 const UNITS: [RegExp, number][] = [

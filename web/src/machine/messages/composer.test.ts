@@ -17,7 +17,8 @@ import {
   submitDraft,
   toggleReaction,
 } from "./composer";
-import { correctMention, editLastMessage, startEdit } from "./editing";
+import { editLastMessage, startEdit } from "./editing";
+import { correctMention } from "./correctMention";
 import { acknowledgeUrgent, discardEntry, retryEntry, unsentMessages } from "./outbox";
 import { continueInPrivate } from "../panels/continuation";
 import { infoNote } from "../commands/commandParts";

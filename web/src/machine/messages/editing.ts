@@ -5,8 +5,6 @@ import { composerRoom, type Message } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { focusComposer, isSentBy } from "./composer";
 import { saveMode } from "./drafts";
-import { findMentions } from "../../text/findMentions";
-import { addToOutbox } from "./outbox";
 import { withWaiting } from "./waiting";
 import { isFolded } from "../attention/foldedReplies";
 
@@ -54,18 +52,4 @@ export function removeLink(context: UpdateContext, link: string, inThread = fals
   if (!room?.draft.links) return;
   room.draft.links = room.draft.links.filter((other) => other !== link);
   saveMode(context, room);
-}
-
-/** Replaces a mention that has notified nobody with the name that was meant. */
-export function correctMention(
-  context: UpdateContext,
-  message: Message,
-  word: string,
-  meant: string,
-  nonce: string,
-): void {
-  let { text } = message;
-  for (const { from, to } of findMentions(text, `@${word}`).reverse())
-    text = `${text.slice(0, from)}@${meant}${text.slice(to)}`;
-  addToOutbox(context, context.state.current, nonce, { kind: "edit", id: message.id, text });
 }

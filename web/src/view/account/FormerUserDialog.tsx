@@ -1,6 +1,6 @@
 /** Switches back to the guest account that a person used in this browser before signing in as another user. */
 import { onMount, Show, type JSX } from "solid-js";
-import { signInAgain } from "../../browser/codeRequests";
+import { signInAgain } from "../../browser/httpRequests";
 import { loadFormerUser, saveFormerUser } from "../../browser/formerUser";
 import { endToken } from "../../browser/signOut";
 import { continueWithSession } from "../../machine/session/codeSession";

@@ -1,7 +1,7 @@
 /** Tells the author, below a message, which of its words with `@` have notified nobody. */
 import { For, type JSX } from "solid-js";
 import { newNonce } from "../../browser/nonce";
-import { correctMention } from "../../machine/messages/editing";
+import { correctMention } from "../../machine/messages/correctMention";
 import type { Message } from "../../machine/model/state";
 import { mentionsName } from "../../text/plainText";
 import { sanitizeLine } from "../../text/sanitize";

@@ -7,7 +7,7 @@ import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { Close } from "../parts/icons";
 import { FileIcon } from "./fileIcons";
-import { Thumbnail } from "./fileParts";
+import { Thumbnail } from "./Thumbnail";
 
 export function AttachedFiles(props: {
   uploads: Upload[];

@@ -16,7 +16,8 @@ import { formatClock, formatDay } from "../parts/displayTime";
 import type { CardPage } from "../parts/liveList";
 import { MessageCards } from "../parts/MessageCards";
 import { SidePanel } from "../parts/SidePanel";
-import { DownloadLink, isPlainClick, Thumbnail, viewImage } from "./fileParts";
+import { DownloadLink, isPlainClick, viewImage } from "./fileParts";
+import { Thumbnail } from "./Thumbnail";
 import { Bubble } from "../parts/icons";
 
 /** Building an index can take minutes, so the pauses between the loads of an incomplete list double up to this. */

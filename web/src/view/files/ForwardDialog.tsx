@@ -8,7 +8,7 @@ import { attachmentsOf } from "../../text/fileLinks";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { AccountDialog, useClose } from "../parts/accountParts";
-import { useSettledMatches } from "../parts/useOnDemand";
+import { useSettledMatches } from "../parts/useSettledMatches";
 import { findPlaces } from "../search/switcherItems";
 
 const SHOWN_MAX = 50;

@@ -9,11 +9,14 @@ import { serverUrl } from "../../transport/address";
 import { HOME } from "../../transport/bridges";
 import { useChat } from "../context";
 import { LoadProblem } from "../parts/accountParts";
-import { Close } from "../parts/icons";
+import { Close, pathIcon } from "../parts/icons";
 import { Modal } from "../parts/Modal";
-import { Left, NewTab, Right } from "./fileIcons";
 import { BACKDROP, DownloadLink, isLong, useFileSource, watchImage } from "./fileParts";
 import { useLiveImages } from "./useLiveImages";
+
+const NewTab = pathIcon("M14 4h6v6M20 4l-9 9M18 14v4a2 2 0 0 1-2 2H6a2 2 0 0 1-2-2V8a2 2 0 0 1 2-2h4");
+const Left = pathIcon("M15 5l-7 7 7 7");
+const Right = pathIcon("M9 5l7 7-7 7");
 
 /** A finger that moves this far sideways changes the image. */
 const SWIPE_PX = 60;

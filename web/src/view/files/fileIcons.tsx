@@ -8,9 +8,6 @@ export const Paperclip = pathIcon(
 );
 const Sheet = pathIcon("M13.5 3H7a2 2 0 0 0-2 2v14a2 2 0 0 0 2 2h10a2 2 0 0 0 2-2V8.5zM13.5 3v5.5H19");
 export const Download = pathIcon("M12 4v11M7.5 10.5L12 15l4.5-4.5M5 19.5h14");
-export const NewTab = pathIcon("M14 4h6v6M20 4l-9 9M18 14v4a2 2 0 0 1-2 2H6a2 2 0 0 1-2-2V8a2 2 0 0 1 2-2h4");
-export const Left = pathIcon("M15 5l-7 7 7 7");
-export const Right = pathIcon("M9 5l7 7-7 7");
 
 const Film = pathIcon("M5 5h14a2 2 0 0 1 2 2v10a2 2 0 0 1-2 2H5a2 2 0 0 1-2-2V7a2 2 0 0 1 2-2M10 9l5 3-5 3z");
 const Note = pathIcon(

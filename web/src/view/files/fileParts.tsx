@@ -1,14 +1,5 @@
 /** The parts that messages, the viewer and the list of files share. */
-import {
-  createEffect,
-  createMemo,
-  createSignal,
-  on,
-  onCleanup,
-  Show,
-  type Accessor,
-  type JSX,
-} from "solid-js";
+import { createEffect, createMemo, createSignal, on, onCleanup, type Accessor, type JSX } from "solid-js";
 import { copyFile } from "../../browser/files/fetchFile";
 import { hasPass, renewPass } from "../../browser/files/pass";
 import type { UpdateContext } from "../../machine/model/updateContext";
@@ -19,7 +10,7 @@ import { sanitizeLine } from "../../text/sanitize";
 import { serverUrl } from "../../transport/address";
 import { currentBridge, HOME, watchSilence, type Bridge } from "../../transport/bridges";
 import { useChat } from "../context";
-import { Download, FileIcon } from "./fileIcons";
+import { Download } from "./fileIcons";
 
 /** The grey behind transparent pixels, on which both black and white lines show. */
 export const BACKDROP = "bg-backdrop";
@@ -129,25 +120,6 @@ export function viewImage(context: UpdateContext, file: Attachment, others: Atta
 /** Returns whether a click on a link should stay in the web app. With a modifier key, the browser opens a tab. */
 export function isPlainClick({ ctrlKey, metaKey, shiftKey, altKey }: MouseEvent): boolean {
   return !(ctrlKey || metaKey || shiftKey || altKey);
-}
-
-/** Fills its square with an image's preview, or shows an icon. */
-export function Thumbnail(props: { file: Attachment }): JSX.Element {
-  const source = useFileSource(() => previewPath(props.file));
-  return (
-    <Show when={props.file.pixels && source.url()} fallback={<FileIcon name={props.file.name} />}>
-      {(url) => (
-        <img
-          ref={watchImage}
-          src={url()}
-          alt=""
-          loading="lazy"
-          class={`size-full object-cover ${BACKDROP}`}
-          onError={source.onError}
-        />
-      )}
-    </Show>
-  );
 }
 
 /** The link has no `download` attribute, so that a refusal shows the bridge's page, which signs in or explains. */

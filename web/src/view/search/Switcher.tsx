@@ -11,7 +11,7 @@ import { findSwitcherItems, type SwitcherItem } from "./switcherItems";
 import { RoomName } from "../rooms/RoomTitle";
 import { countText } from "../rooms/UnreadBadge";
 import { takeTypedAhead } from "../shortcuts";
-import { useSettledMatches } from "../parts/useOnDemand";
+import { useSettledMatches } from "../parts/useSettledMatches";
 
 const SHOWN_MAX = 50;
 
