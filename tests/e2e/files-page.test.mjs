@@ -231,6 +231,15 @@ test("a video in a direct conversation waits, plays and seeks, also in its own t
   await expect.poll(async () => (await fay.context().cookies()).length, "the cookie is gone").toBe(0);
 });
 
+test("a file that is too large for the node offers no retry", async ({ browser }) => {
+  const ida = await user(browser, "ida.large");
+  const json = { type: "error", code: "line_too_long", message: "the file is too large: the limit is 50 MB" };
+  await ida.route(UPLOADS, (route) => route.fulfill({ status: 413, json }));
+  await choose(ida, { "dump.bin": "large" });
+  await ida.getByRole("alert").getByText("dump.bin: The file is too large").waitFor();
+  await expect(ida.getByRole("button", { name: "Retry dump.bin" })).toBeHidden();
+});
+
 test("an upload can be retried after it was cut off, Enter waits for it, and cancelling it leaves nothing", async ({ browser }) => {
   const hal = await user(browser, "hal");
   await hal.route(UPLOADS, (route) => route.abort("connectionreset"));

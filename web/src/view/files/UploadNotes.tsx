@@ -48,6 +48,7 @@ export function UploadNotes(props: {
             </span>{" "}
             <button
               class={props.buttonClass}
+              hidden={isTooLarge(upload)}
               aria-label={`Retry ${sanitizeLine(upload.name)}`}
               onClick={() => props.act(() => uploads.retry(upload))}
             >
@@ -66,4 +67,9 @@ export function UploadNotes(props: {
       </Show>
     </>
   );
+}
+
+/** The node would refuse such a file again. */
+function isTooLarge({ status }: Upload): boolean {
+  return status.is === "failed" && status.code === "line_too_long";
 }

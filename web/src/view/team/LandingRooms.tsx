@@ -56,7 +56,9 @@ export function LandingRooms(props: {
       <h3 id="team-rooms-title" class="font-semibold">
         Rooms for new members
       </h3>
-      <p class={HINT}>New members join these and the lobby, and begin in the first.</p>
+      <p class={HINT}>
+        New members join these and the lobby, and begin in the first. A new name creates a room.
+      </p>
       <div class="mt-2 flex flex-wrap gap-1.5">
         <ul
           ref={list}
