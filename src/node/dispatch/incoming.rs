@@ -89,8 +89,7 @@ pub(crate) fn handle_skipped(session: &mut NodeSession, refusal: Refusal) -> Han
 
 /// Returns the next frame for a client that asked for periodic `stats` frames.
 pub(crate) fn repeated_stats(session: &NodeSession, every: &StatsEvery) -> Handling {
-    let admin = session.user().is_some_and(|user| user.admin);
-    stats_frame(session, admin, every.re.clone(), every.node.clone()).into_handling()
+    stats_frame(session, every.re.clone(), every.node.clone()).into_handling()
 }
 
 /// Checks a request against its row in the table of requests: the rate limit, the session's rights, and the connection.

@@ -451,9 +451,9 @@ requests! {
     "alarm_counts" AlarmCounts {} -> AlarmCounts => Anybody, Shell, Plain, Other, NoRoom, Forward;
     /// Asks for the alarms, and the state of all nodes and bridges. Only an administrator may.
     "health" Health {} -> Health => Anybody, NoShell, Plain, Other, NoRoom, Forward;
-    /// Asks for each node's figures about files and notifications. Only an administrator may.
+    /// Asks for each node's figures about files and notifications. Only an owner or the operator may.
     "extra_figures" ExtraFigures {} -> ExtraFigures => Anybody, NoShell, Plain, Other, NoRoom, Forward;
-    /// Asks for a node's load in the last five minutes. Only an administrator may.
+    /// Asks for a node's load in the last five minutes. Only an owner or the operator may.
     "load_history" LoadHistory { node: String } -> LoadHistory => Anybody, NoShell, Plain, Other, NoRoom, Forward;
     /// Forgets a node or a bridge that is gone for good. A session is told to do that on a node's machine.
     "forget" Forget { node: String } -> Ok => Person, Shell, Plain, Account, NoRoom, Forward;

@@ -308,7 +308,7 @@ async fn an_owner_becomes_a_member_again_from_a_shell() {
 }
 
 #[tokio::test]
-async fn a_rank_does_not_give_the_role_that_sees_the_figures() {
+async fn a_rank_does_not_give_the_role_of_the_administrator_token() {
     let node = TestNode::start().await;
     ranked(&node, "olga", "owner").await;
     let claim = json!({"name": "olga", "password": PASSWORD});

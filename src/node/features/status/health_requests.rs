@@ -5,6 +5,7 @@ use chat_protocol::fact::Rank;
 use chat_protocol::health::{AlarmCount, AlarmKind};
 use chat_protocol::{ErrorCode, Refusal, answer, request};
 
+use super::stats::sees_figures;
 use crate::handler::{Actor, RequestContext, forbidden};
 use crate::session::Rights;
 use crate::shared::{Shared, catching_up, health_reports};
@@ -17,8 +18,10 @@ pub(super) async fn health(
         .shared
         .accounts
         .read(|accounts| accounts.rank(&context.user.uid));
-    if context.user.rights != Rights::Everything || rank < Rank::Administrator {
-        require_operator(context)?;
+    let is_administrator = context.user.rights == Rights::Everything && rank >= Rank::Administrator;
+    if !is_administrator && !context.user.admin {
+        let message = "only an administrator sees the statistics of the nodes";
+        return Err(forbidden(message.to_owned()));
     }
     Ok(Box::new(
         health_reports::fresh_health(&context.shared).await,
@@ -29,7 +32,7 @@ pub(super) async fn load_history(
     context: &RequestContext,
     request::LoadHistory { node }: request::LoadHistory,
 ) -> Result<answer::LoadHistory, Refusal> {
-    require_operator(context)?;
+    require_figures(context)?;
     let shared = &context.shared;
     let samples = if node == shared.config.name {
         lock(&shared.health.load).samples()
@@ -48,7 +51,7 @@ pub(super) async fn extra_figures(
     context: &RequestContext,
     _: request::ExtraFigures,
 ) -> Result<answer::ExtraFigures, Refusal> {
-    require_operator(context)?;
+    require_figures(context)?;
     let nodes = health_reports::extra_figures_of_all(&context.shared).await;
     Ok(answer::ExtraFigures { nodes })
 }
@@ -80,10 +83,12 @@ pub(super) fn alarm_counts(
     }
 }
 
-fn require_operator(context: &RequestContext) -> Result<(), Refusal> {
-    let message = "only an administrator sees the statistics of the nodes";
-    let refusal = || Refusal::new(ErrorCode::Forbidden, message);
-    context.user.admin.then_some(()).ok_or_else(refusal)
+fn require_figures(context: &RequestContext) -> Result<(), Refusal> {
+    if sees_figures(&context.shared, &context.user) {
+        return Ok(());
+    }
+    let message = "only an owner or the operator sees the statistics of the nodes";
+    Err(forbidden(message.to_owned()))
 }
 
 pub(super) async fn forget_node(

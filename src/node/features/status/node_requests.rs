@@ -9,7 +9,7 @@ use chat_protocol::server::Pong;
 use chat_protocol::stats::{NodeInfo, Stats};
 use chat_protocol::{Re, answer, request};
 
-use super::stats::{admin_stats, for_anyone};
+use super::stats::{admin_stats, for_anyone, sees_figures};
 use crate::features::rooms;
 use crate::handler::{Actor, Reply, Started};
 use crate::session::{Effect, NodeSession, StatsEvery};
@@ -72,20 +72,13 @@ pub(super) fn request_stats(
     re: Option<Re>,
     request::Stats { every, node }: request::Stats,
 ) -> Started<answer::Stats> {
-    let admin = session.user().is_some_and(|user| user.admin);
     let repeat = every.map(|ms| {
         let interval = Duration::from_millis(ms.max(STATS_EVERY_MS_MIN));
         let re = re.clone();
         let node = node.clone();
         (ms > 0).then_some(StatsEvery { interval, re, node })
     });
-    let stats = build_stats(
-        Arc::clone(session.shared()),
-        session.address(),
-        admin,
-        re,
-        node,
-    );
+    let stats = build_stats(session, re, node);
     Started::stored(async move {
         let answer = stats.await;
         match repeat {
@@ -97,30 +90,32 @@ pub(super) fn request_stats(
 
 pub(crate) fn stats_frame(
     session: &NodeSession,
-    admin: bool,
     re: Option<Re>,
     node: Option<String>,
 ) -> Started<answer::Stats> {
-    let shared = Arc::clone(session.shared());
-    let client = session.address();
-    Started::stored(build_stats(shared, client, admin, re, node))
+    Started::stored(build_stats(session, re, node))
 }
 
-async fn build_stats(
-    shared: Arc<Shared>,
-    client: IpAddr,
-    admin: bool,
+fn build_stats(
+    session: &NodeSession,
     re: Option<Re>,
     node: Option<String>,
-) -> Reply<answer::Stats> {
-    let mut stats = if admin {
-        rooms::count_open_rooms(&shared).await;
-        admin_stats(&shared, node.as_deref()).await
-    } else {
-        for_anyone(&shared)
-    };
-    show_address_for(client, &shared, &mut stats);
-    Reply::to(re, Box::new(stats))
+) -> impl Future<Output = Reply<answer::Stats>> + use<> {
+    let shared = Arc::clone(session.shared());
+    let client = session.address();
+    let with_figures = session
+        .user()
+        .is_some_and(|user| sees_figures(&shared, user));
+    async move {
+        let mut stats = if with_figures {
+            rooms::count_open_rooms(&shared).await;
+            admin_stats(&shared, node.as_deref()).await
+        } else {
+            for_anyone(&shared)
+        };
+        show_address_for(client, &shared, &mut stats);
+        Reply::to(re, Box::new(stats))
+    }
 }
 
 /// If this node listens on all interfaces, replaces its address, which nobody can dial, by that of the interface that

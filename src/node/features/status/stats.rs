@@ -1,4 +1,4 @@
-//! Builds the responses to `stats` requests: basic statistics for any user, and detailed ones for an administrator.
+//! Builds the responses to `stats` requests: basic statistics for any user, and detailed ones for operators and owners.
 //!
 //! They never name a private room.
 
@@ -14,10 +14,17 @@ use sysinfo::{Pid, ProcessRefreshKind, ProcessesToUpdate, System};
 
 use crate::features::{notifications, team};
 use crate::health::AlarmRoom;
+use crate::session::{Rights, User};
 use crate::shared::{SERVER, Shared, catching_up, health_reports};
 
 /// Maximum rooms in the list of the busiest ones.
 const TOP_ROOMS: usize = 20;
+
+/// Returns whether a session sees the detailed statistics: it has the node's administrator token, or is an owner's.
+pub(super) fn sees_figures(shared: &Shared, user: &User) -> bool {
+    let rank = shared.accounts.read(|accounts| accounts.rank(&user.uid));
+    user.admin || (user.rights == Rights::Everything && rank == Rank::Owner)
+}
 
 /// Returns the statistics that every user may see: the names and addresses of this node and of the other known nodes.
 pub fn for_anyone(shared: &Shared) -> Stats {
