@@ -8,6 +8,7 @@ pub mod alerts;
 mod message_marks;
 mod monitoring;
 mod notifications;
+mod unread_from;
 mod unread_marks;
 
 use std::marker::PhantomData;
@@ -20,6 +21,7 @@ pub use self::message_marks::{
 pub use self::monitoring::LastBeat;
 pub use self::notifications::{Preference, RoomFlag, Sent, Stamped};
 use self::notifications::{ROOM_FLAGS_PREFIX, first_room};
+pub use self::unread_from::UnreadFrom;
 pub use self::unread_marks::UnreadMarks;
 use super::error::Refusal;
 use super::ids::{Origin, Seq, Uid, VersionVector};

@@ -4,7 +4,7 @@
 
 use std::sync::LazyLock;
 
-use super::{Register, Stamped, Value, constant};
+use super::{Register, Stamped, UnreadFrom, Value, constant};
 use crate::fact::targets::TargetId;
 use crate::soft::SoftRow;
 use crate::{MessageId, Origin, RoomKey, Seq, Ts, Uid, VersionVector};
@@ -30,6 +30,7 @@ static AT: LazyLock<Origin> = LazyLock::new(|| slot("at"));
 static CHOICE: LazyLock<Origin> = LazyLock::new(|| slot("choice"));
 static READ: LazyLock<Origin> = LazyLock::new(|| slot("read"));
 static HELD: LazyLock<[Origin; 2]> = LazyLock::new(|| ["held-from", "held-to"].map(slot));
+static MARKED: LazyLock<[Origin; 2]> = LazyLock::new(|| ["unread-high", "unread-low"].map(slot));
 static REMIND: LazyLock<[Origin; 2]> = LazyLock::new(|| ["remind-high", "remind-low"].map(slot));
 static DONE: LazyLock<Origin> = LazyLock::new(|| slot("done"));
 
@@ -60,7 +61,7 @@ pub struct MarkName {
 pub struct MarkTimes {
     /// The time of its message, or of a reply to it.
     pub at: Option<Ts>,
-    /// Its place in the user's list of saved messages, of messages read alone, or of threads with held replies.
+    /// Its place in the user's list of saved messages, of messages read alone, or of threads with held or marked replies.
     pub listed: Option<Ts>,
     /// The reminder that is yet to be sent.
     pub due: Option<Ts>,
@@ -76,6 +77,8 @@ pub struct ThreadMarks {
     pub read: Ts,
     /// The replies between these times were hidden when the user read the room, so they stay unread in the thread.
     held: [Ts; 2],
+    /// These replies are unread in the thread, whatever the other marks and the room's read marker say.
+    pub marked: UnreadFrom,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -189,7 +192,7 @@ impl MarkName {
             MarkKind::Thread => {
                 let marks =
                     ThreadMarks::from_rows(&Register::thread(&self.user, room, &self.key), rows);
-                (marks.held_from(), None)
+                (marks.held_from().or(marks.marked.from), None)
             }
             MarkKind::Saved => {
                 let marks =
@@ -242,10 +245,14 @@ impl Register<ThreadMarks> {
         Register::new(dummy(THREAD, uid, thread), room, None)
     }
 
-    /// Returns the user and the room, if the row says that somebody has read a thread, or has chosen about it.
+    /// Returns the user and the room, if the row says that somebody has read or marked a thread, or has chosen about it.
     pub fn thread_change_in(row: &SoftRow) -> Option<(Uid, &RoomKey)> {
-        user_in(row, THREAD, &[&CHOICE, &READ, &HELD[1]])
-            .or_else(|| user_in(row, READ_ALONE, &[&AT]))
+        user_in(
+            row,
+            THREAD,
+            &[&CHOICE, &READ, &HELD[1], &MARKED[0], &MARKED[1]],
+        )
+        .or_else(|| user_in(row, READ_ALONE, &[&AT]))
     }
 
     /// Returns where a user's read marks of threads are: what precedes the thread's key in the dummy user, and the origin.
@@ -272,6 +279,14 @@ impl Register<ThreadMarks> {
 
     pub fn read_row(&self, up_to: Ts) -> SoftRow {
         self.row_at(&READ, number(up_to))
+    }
+
+    /// Returns the rows that set, move or remove "mark as unread"; none if the mark is as wanted.
+    pub fn marked_rows(&self, stored: &ThreadMarks, from: Option<Ts>) -> Vec<SoftRow> {
+        if stored.marked.from == from {
+            return Vec::new();
+        }
+        stored.marked.next_rows(self, &MARKED, from).into()
     }
 
     /// Returns the rows that keep these replies unread, and all between them.
@@ -386,6 +401,7 @@ impl Value for ThreadMarks {
             choice: Stamped(rows.get(&CHOICE)),
             read: time(rows.get(&READ)),
             held: HELD.each_ref().map(|slot| time(rows.get(slot))),
+            marked: UnreadFrom::read(&MARKED, &rows),
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use super::{Register, Value, constant, dummy_user};
+use super::{Register, UnreadFrom, Value, constant, dummy_user};
 use crate::soft::SoftRow;
 use crate::{Origin, RoomKey, Seq, Ts, Uid, VersionVector};
 
@@ -11,14 +11,6 @@ const USER_PREFIX: &str = "unreadmarksof";
 
 /// So many messages with `@here` are remembered for each user and room.
 const HERE_MENTIONS: usize = 8;
-
-/// The time of "mark as unread" can go back, but a row can only grow. So each half of the time's bits has a row, below
-/// a counter of the changes.
-const HALF_BITS: u32 = 26;
-const HALF_MASK: Seq = (1 << HALF_BITS) - 1;
-
-/// The counter ends in this many bits of the time's upper half. So of two concurrent marks, one wins both rows.
-const TIE_BITS: u32 = 16;
 
 static JOINED: LazyLock<Origin> = LazyLock::new(|| slot("joined"));
 static DISMISSED: LazyLock<Origin> = LazyLock::new(|| slot("dismissed"));
@@ -32,9 +24,7 @@ pub struct UnreadMarks {
     pub joined: Ts,
     /// When the user last left the room, or marked it as read without being a member. Earlier messages do not count.
     pub dismissed: Ts,
-    /// The user has marked the messages from this time on as unread.
-    pub marked: Option<Ts>,
-    changes_of_marked: Seq,
+    pub marked: UnreadFrom,
     /// The times of the last messages with `@here` that came while the user was online in the room.
     here: [Ts; HERE_MENTIONS],
 }
@@ -75,11 +65,7 @@ impl Register<UnreadMarks> {
 
     /// Returns the rows that set or remove the mark.
     pub fn marked_rows(&self, stored: &UnreadMarks, from: Option<Ts>) -> [SoftRow; 2] {
-        let time = from.map_or(0, number);
-        let changes = (stored.changes_of_marked >> TIE_BITS) + 1;
-        let counter = changes << TIE_BITS | ((time >> HALF_BITS) % (1 << TIE_BITS));
-        let row = |slot, half: Seq| self.row_at(slot, counter << HALF_BITS | half & HALF_MASK);
-        [row(&MARKED[0], time >> HALF_BITS), row(&MARKED[1], time)]
+        stored.marked.next_rows(self, &MARKED, from)
     }
 
     /// Returns the row that records a message with `@here` in the place of the oldest one; `None` if it is recorded.
@@ -93,15 +79,10 @@ impl Register<UnreadMarks> {
 impl Value for UnreadMarks {
     fn from_rows(_: &Register<UnreadMarks>, rows: VersionVector) -> UnreadMarks {
         let time = |number: Seq| Ts(i64::try_from(number).unwrap_or(i64::MAX));
-        let [high, low] = MARKED.each_ref().map(|slot| rows.get(slot));
-        let marked = (high & HALF_MASK) << HALF_BITS | low & HALF_MASK;
-        // One of the two rows may still be on its way from another node.
-        let is_whole = high >> HALF_BITS == low >> HALF_BITS;
         UnreadMarks {
             joined: time(rows.get(&JOINED)),
             dismissed: time(rows.get(&DISMISSED)),
-            marked: (is_whole && marked > 0).then(|| time(marked)),
-            changes_of_marked: high.max(low) >> HALF_BITS,
+            marked: UnreadFrom::read(&MARKED, &rows),
             here: HERE.each_ref().map(|slot| time(rows.get(slot))),
         }
     }
@@ -145,7 +126,7 @@ mod tests {
         let mut marks = UnreadMarks::default();
         for from in [Some(NOON), Some(NOON - 99_000_001), None, Some(NOON + 1)] {
             marks = merge(&mut stored, register().marked_rows(&marks, from.map(Ts)));
-            assert_eq!(marks.marked, from.map(Ts));
+            assert_eq!(marks.marked.from, from.map(Ts));
         }
     }
 
@@ -155,7 +136,7 @@ mod tests {
             let times = [NOON, NOON + seconds * 1_000_003].map(|time| Some(Ts(time)));
             let rows = times.map(|from| register().marked_rows(&UnreadMarks::default(), from));
             let merged = merge(&mut VersionVector::new(), rows.concat());
-            assert!(times.contains(&merged.marked), "{seconds} s apart");
+            assert!(times.contains(&merged.marked.from), "{seconds} s apart");
         }
     }
 

@@ -110,6 +110,91 @@ async fn a_folded_reply_stays_unread_in_its_thread_and_one_read_there_is_read_in
 }
 
 #[tokio::test]
+async fn a_reply_that_is_marked_as_unread_stays_so_at_every_node_until_its_thread_is_read() {
+    let (one, two) = linked_pair().await;
+    let mut maya = one.user_in("maya", "ops").await;
+    let mut ben = one.user_in("ben", "ops").await;
+    let plan = ben.say("ops", "Release on Thursday?").await;
+    let mut replies = Vec::new();
+    for text in ["or Friday", "or Monday", "or never"] {
+        replies.push(reply(&mut ben, "ops", text, &plan).await);
+    }
+    about(&mut maya, "read_thread", &replies[2]).await;
+    maya.drain_frames().await;
+
+    about(&mut maya, "mark_unread", &replies[1]).await;
+    maya.next("threads_changed").await;
+    about(&mut maya, "read_up_to", &replies[2]).await;
+    let since = json!({replies[2]["origin"].as_str().unwrap(): replies[2]["seq"]});
+    accepted(
+        &mut maya,
+        json!({"type": "read", "room": "ops", "since": since}),
+    )
+    .await;
+    assert_eq!(counts(&mut maya, "ops").await, (0, 0));
+    let state = about(&mut maya, "thread_state", &plan).await;
+    assert_eq!(state["following"], true);
+    assert_eq!(state["first_unread"], replies[1]["id"]);
+    assert_eq!(unread_threads(&mut maya).await, [2]);
+
+    assert_eq!(
+        about(&mut maya, "read_thread", &replies[0]).await["unread"],
+        2
+    );
+    assert_eq!(
+        about(&mut maya, "read_thread", &replies[1]).await["unread"],
+        1
+    );
+    let mut phone = two.connect().await;
+    phone
+        .user_join(json!({"token": maya.session["token"]}))
+        .await;
+    wait_until("the mark has moved at the other node", async || {
+        unread_threads(&mut phone).await == [1]
+    })
+    .await;
+    about(&mut maya, "read_thread", &replies[2]).await;
+    wait_until("the mark has ended at the other node", async || {
+        unread_threads(&mut phone).await.is_empty()
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn the_mark_on_ones_own_reply_counts_until_one_marks_all_as_read_or_stops_following() {
+    let node = TestNode::start().await;
+    let [mut maya, mut ben, _] = three_in_ops(&node).await;
+    let plan = ben.say("ops", "Release on Thursday?").await;
+    let promise = reply(&mut maya, "ops", "I will ask", &plan).await;
+    for ending in [
+        json!({"type": "mark_read"}),
+        json!({"type": "follow_thread", "id": plan["id"], "on": false}),
+    ] {
+        about(&mut maya, "mark_unread", &promise).await;
+        about(&mut maya, "read_up_to", &promise).await;
+        assert_eq!(unread_threads(&mut maya).await, [1]);
+        accepted(&mut maya, ending).await;
+        assert_eq!(about(&mut maya, "thread_state", &plan).await["unread"], 0);
+    }
+}
+
+#[tokio::test]
+async fn marking_a_message_that_the_room_shows_leaves_its_thread_alone() {
+    let node = TestNode::start().await;
+    let [mut maya, mut ben, _] = three_in_ops(&node).await;
+    let plan = ben.say("ops", "Release on Thursday?").await;
+    let decision = reply(&mut ben, "ops", "Friday it is", &plan).await;
+    about(&mut ben, "broadcast_reply", &decision).await;
+    for shown in [&plan, &decision] {
+        about(&mut maya, "mark_unread", shown).await;
+        assert_eq!(
+            about(&mut maya, "thread_state", &plan).await["following"],
+            false
+        );
+    }
+}
+
+#[tokio::test]
 async fn reading_goes_on_where_it_stopped_and_a_jump_reads_one_message() {
     let node = TestNode::start().await;
     let [mut maya, mut ben, _] = three_in_ops(&node).await;

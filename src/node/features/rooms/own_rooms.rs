@@ -70,7 +70,7 @@ pub(super) async fn remove(context: &RequestContext, room: &RoomName) {
             register.dismissed_row(end.max(added.unwrap_or_default())),
         );
     }
-    if marks.marked.is_some() {
+    if marks.marked.from.is_some() {
         rows.extend(register.marked_rows(&marks, None));
     }
     shared.remember_rows(rows).await;

@@ -108,7 +108,7 @@ impl ReadState {
     }
 
     pub fn is_marked(&self, ts: Ts) -> bool {
-        self.marks.marked.is_some_and(|from| ts >= from)
+        self.marks.marked.covers(ts)
     }
 
     /// Returns whether every message notifies the user.
@@ -443,13 +443,13 @@ impl Counter<'_> {
             uncovered,
             uncovered
                 .max(state.member_since)
-                .min(state.marks.marked.unwrap_or(NEVER)),
+                .min(state.marks.marked.from.unwrap_or(NEVER)),
         ))
     }
 
     fn add_unread(&self, state: &ReadState, counted: &mut Counted) -> Result<(), StoreError> {
         let room = &state.room;
-        let marked = state.marks.marked;
+        let marked = state.marks.marked.from;
         let (uncovered, from) = self.unread_from(state)?;
         let mut end = NEVER;
         let mut scanned = 0;

@@ -67,15 +67,12 @@ async fn change_thread(
             .ok_or(StoreError::NoSuchMessage)?;
         Ok(match action {
             ThreadAction::Look => Vec::new(),
-            ThreadAction::Read => vec![own.register.read_row(message.ts)],
-            ThreadAction::Follow(on) => {
-                // A choice has milliseconds, and must come after the messages that the user has seen.
-                let now = counter.shared.now().max(own.thread.last) + Duration::from_millis(1);
-                [
-                    own.register.choice_rows(own.marks.choice.turned(now, on)),
-                    vec![own.time_row()],
-                ]
-                .concat()
+            ThreadAction::Read => counter.read_replies(&own, message.ts)?,
+            ThreadAction::Follow(true) => counter.choose(&own, true),
+            ThreadAction::Follow(false) => {
+                let mut rows = counter.choose(&own, false);
+                rows.extend(own.register.marked_rows(&own.marks, None));
+                rows
             }
         })
     };
@@ -171,7 +168,53 @@ pub(super) async fn followed_threads(
 }
 
 impl Counter<'_> {
-    /// Returns the replies that have notified the user, and that the user has read neither in the thread nor in the room.
+    /// Returns the rows by which the user begins or stops following a thread.
+    fn choose(&self, own: &UserThread, follows: bool) -> Vec<SoftRow> {
+        // A choice has milliseconds, and must come after the messages that the user has seen.
+        let now = self.shared.now().max(own.thread.last) + Duration::from_millis(1);
+        let mut rows = own
+            .register
+            .choice_rows(own.marks.choice.turned(now, follows));
+        rows.push(own.time_row());
+        rows
+    }
+
+    /// Returns the rows that mark a reply and the later ones as unread in their thread, which the user then follows.
+    /// Returns none for a message that the room itself shows.
+    pub(super) fn mark_reply(
+        &self,
+        room: &RoomKey,
+        id: &MessageId,
+        ts: Ts,
+    ) -> Result<Vec<SoftRow>, StoreError> {
+        let Some(own) = self.thread(room, id)? else {
+            return Ok(Vec::new());
+        };
+        if own.thread.id == *id || self.reader.is_broadcast(std::slice::from_ref(room), id)? {
+            return Ok(Vec::new());
+        }
+        let mut rows = own.register.marked_rows(&own.marks, Some(ts));
+        if !own.marks.choice.is_on() {
+            rows.extend(self.choose(&own, true));
+        }
+        Ok(rows)
+    }
+
+    /// Returns the rows that mark the replies up to this time as read. A "mark as unread" among them moves on to the next
+    /// unread reply, or ends.
+    fn read_replies(&self, own: &UserThread, up_to: Ts) -> Result<Vec<SoftRow>, StoreError> {
+        let mut rows = vec![own.register.read_row(up_to)];
+        if own.marks.marked.covers(up_to) {
+            let room = &own.thread.room;
+            let unread = self.unread_replies(own, &self.read_state(room, room.clone())?)?;
+            let next = unread.iter().map(|reply| reply.ts).find(|ts| *ts > up_to);
+            rows.extend(own.register.marked_rows(&own.marks, next));
+        }
+        Ok(rows)
+    }
+
+    /// Returns the replies that have notified the user, and that the user has read neither in the thread nor in the room;
+    /// and those that the user has marked as unread in the thread.
     fn unread_replies(
         &self,
         own: &UserThread,
@@ -180,22 +223,30 @@ impl Counter<'_> {
         let since = self.following_since()?;
         let mut unread = Vec::new();
         let followed = own.followed_time();
+        let marked = own.marks.marked;
         let new_from = self
             .mentions_unread_from(state)?
             .min(own.marks.held_from().unwrap_or(NEVER));
         let from = new_from
             .max(own.marks.read)
-            .min(state.marks.marked.unwrap_or(NEVER));
-        for reply in self.reader.thread_replies(
-            &own.thread,
-            from.max(followed.start)..followed.end,
-            REPLIES_MAX,
-        )? {
-            let is_notification = reply.ts >= since
-                && own.follows_anew(state.follows_from(reply.ts), reply.ts)
-                && self
-                    .filter
-                    .accepts_author(reply.id.uid().as_str(), &reply.from);
+            .min(state.marks.marked.from.unwrap_or(NEVER))
+            .max(followed.start)
+            .min(marked.from.unwrap_or(NEVER));
+        for reply in self
+            .reader
+            .thread_replies(&own.thread, from..followed.end, REPLIES_MAX)?
+        {
+            let is_accepted = self
+                .filter
+                .accepts_author(reply.id.uid().as_str(), &reply.from);
+            // The marked reply counts even if it is the user's own, so that the thread shows the mark.
+            if marked.from == Some(reply.ts) || (is_accepted && marked.covers(reply.ts)) {
+                unread.push(reply);
+                continue;
+            }
+            let is_notification = is_accepted
+                && reply.ts >= since
+                && own.follows_anew(state.follows_from(reply.ts), reply.ts);
             let is_new = own.marks.holds(reply.ts)
                 || state.is_new(reply.ts, &reply.origin, reply.seq, self.logs);
             let is_unread = is_new && reply.ts > own.marks.read;
@@ -276,7 +327,7 @@ impl Counter<'_> {
         Ok(rows)
     }
 
-    /// Returns the rows that mark the threads with held replies as read, in one room or in all.
+    /// Returns the rows that mark the threads with held or marked replies as read, in one room or in all.
     pub(super) fn release_replies(
         &self,
         only: Option<&RoomKey>,
@@ -285,13 +336,14 @@ impl Counter<'_> {
             .held_threads()?
             .into_iter()
             .filter(|thread| only.is_none_or(|room| *room == thread.room));
-        held.map(|thread| {
+        let mut rows = Vec::new();
+        for thread in held {
             let own = self.own_thread(thread)?;
-            Ok(own
-                .register
-                .read_row(own.thread.last.max(own.marks.held_to())))
-        })
-        .collect()
+            let last = own.thread.last.max(own.marks.held_to());
+            rows.push(own.register.read_row(last));
+            rows.extend(own.register.marked_rows(&own.marks, None));
+        }
+        Ok(rows)
     }
 
     /// Returns the replies that are unread only in their threads.
@@ -301,7 +353,12 @@ impl Counter<'_> {
             let state = self.read_state(&thread.room, thread.room.clone())?;
             let own = self.own_thread(thread)?;
             let mut unread = self.unread_replies(&own, &state)?;
-            unread.retain(|reply| own.marks.holds(reply.ts));
+            unread.retain(|reply| {
+                let is_new = reply.ts > own.marks.read
+                    && state.is_new(reply.ts, &reply.origin, reply.seq, self.logs);
+                let counts_in_room = is_new || state.is_marked(reply.ts);
+                own.marks.holds(reply.ts) || !counts_in_room
+            });
             held.extend(unread.into_iter().map(|reply| (state.room.clone(), reply)));
         }
         Ok(held)

@@ -16,6 +16,7 @@ use crate::shared::Shared;
 use crate::shared::watchers::CountChange;
 use crate::store::{Reader, SoftRow, StoreError};
 
+/// A reply gets a mark in its thread too, because reading the room ends the room's mark without showing the reply.
 pub(super) async fn mark_unread(
     context: &RequestContext,
     request::MarkUnread { room, id }: request::MarkUnread,
@@ -24,16 +25,20 @@ pub(super) async fn mark_unread(
     let shared = &context.shared;
     let uid = &context.user.uid;
     let rooms = context.stored_rooms(&room);
-    let register = Register::unread_marks(uid, room.clone());
-    let read = move |reader: &Reader| {
+    let key = room.clone();
+    let find_rows = move |counter: &Counter<'_>| {
+        let reader = counter.reader;
         let message = reader
             .message_in(&rooms, &id)?
             .filter(|message| !message.deleted);
         let from = message.ok_or(StoreError::NoSuchMessage)?.ts;
-        Ok(register.marked_rows(&reader.register(&register)?, Some(from)))
+        let mut rows = counter.mark_reply(&key, &id, from)?;
+        let register = Register::unread_marks(counter.uid, key);
+        rows.extend(register.marked_rows(&reader.register(&register)?, Some(from)));
+        Ok(rows)
     };
-    let rows = shared.store.read(read).await?;
-    shared.store_rows(rows.into()).await?;
+    let (rows, _) = with_counter(context, MessageFilter::of(context), find_rows).await?;
+    show_marks(shared, &shared.store_rows(rows).await?);
     shared.show_unread_changed(uid, Some(&room));
     Ok(answer::Done {})
 }
@@ -46,7 +51,10 @@ pub(super) fn clear_mark(
 ) -> Result<Vec<SoftRow>, StoreError> {
     let register = Register::unread_marks(uid, room.clone());
     let marks = reader.register(&register)?;
-    let rows = marks.marked.map(|_| register.marked_rows(&marks, None));
+    let rows = marks
+        .marked
+        .from
+        .map(|_| register.marked_rows(&marks, None));
     Ok(rows.into_iter().flatten().collect())
 }
 

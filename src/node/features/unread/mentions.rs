@@ -153,12 +153,16 @@ impl Search<'_> {
             && self.counter.notifies(state, message)?
         {
             let own = self.counter.thread_of(state, message)?;
+            let is_marked = own
+                .as_ref()
+                .is_some_and(|own| own.marks.marked.covers(message.ts));
             let is_held =
                 own.is_some_and(|own| own.marks.holds(message.ts) && own.marks.read < message.ts);
             self.found.push(Found {
                 id: message.id()?,
                 ts: message.ts,
-                is_unread: self.counter.is_unread(state, message)?
+                is_unread: is_marked
+                    || self.counter.is_unread(state, message)?
                     || (is_held && !self.counter.is_read_alone(&state.room, message.ts)?),
             });
         }

@@ -50,7 +50,8 @@ impl Counter<'_> {
             );
             for (state, time) in rooms.values() {
                 let time = time.start.max(start)..time.end.min(end);
-                let unread_by = (may_be_unread && state.marks.marked.is_none()).then_some(self.uid);
+                let unread_by =
+                    (may_be_unread && state.marks.marked.from.is_none()).then_some(self.uid);
                 if !time.is_empty() {
                     threads.extend(self.reader.threads_of(
                         &participants,
@@ -99,7 +100,7 @@ impl Counter<'_> {
             || (own.thread.is_native && own.thread.last >= self.following_since()?))
     }
 
-    /// Returns the threads with replies that stay unread although the user has read the room.
+    /// Returns the threads with replies that stay unread although the user has read the room: held or marked ones.
     pub(super) fn held_threads(&self) -> Result<Vec<Thread>, StoreError> {
         let mut threads = Vec::new();
         self.reader
@@ -129,7 +130,7 @@ impl Counter<'_> {
     ) -> Result<(), StoreError> {
         let reader = self.reader;
         let room = &state.room;
-        let unread_by = (only_unread && state.marks.marked.is_none()).then_some(self.uid);
+        let unread_by = (only_unread && state.marks.marked.from.is_none()).then_some(self.uid);
         let threads = reader.threads_of(
             &self.filter.participants(),
             room,
