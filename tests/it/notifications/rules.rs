@@ -140,6 +140,21 @@ async fn what_a_pause_or_quiet_hours_have_silenced_is_not_sent_afterwards_or_aft
 }
 
 #[tokio::test]
+async fn what_came_while_a_phone_got_only_pages_is_not_sent_after_a_restart() {
+    let mut scene = Scene::new(AT_ONCE).await;
+    let mut cy = member(&scene.node, "cy").await;
+    add_topic(&mut cy, &scene.service.url("cy")).await;
+    let phone = add_topic(&mut scene.ann, &scene.service.url("ann")).await;
+    let only_pages = |on| json!({"type": "notify_target", "id": phone, "only_urgent": on});
+    accepted(&mut scene.ann, only_pages(true)).await;
+    scene.bob.say("ops", "ann and cy, lunch?").await;
+    assert_eq!(scene.service.take().await.topic(), "cy");
+    accepted(&mut scene.ann, only_pages(false)).await;
+    scene.restart(&options(AT_ONCE)).await;
+    scene.assert_nothing_is_pushed().await;
+}
+
+#[tokio::test]
 async fn twenty_direct_messages_make_at_most_two_pushes() {
     let Scene {
         service,

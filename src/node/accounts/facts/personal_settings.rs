@@ -37,6 +37,8 @@ pub(crate) struct PersonalSettings {
     /// The oldest first. [`Accounts::targets`] leaves out those that have ended with their device.
     targets: Vec<(TargetId, Arc<Target>, Made)>,
     confirmed_at: BTreeMap<TargetId, Ts>,
+    /// When each target has last stopped getting nothing but urgent messages.
+    only_urgent_until: BTreeMap<TargetId, Ts>,
 }
 
 impl PersonalSettings {
@@ -92,6 +94,12 @@ impl PersonalSettings {
                     if is_left_behind && settings.targets.iter().all(|(known, ..)| known != id) {
                         continue;
                     }
+                    let mut targets = settings.targets.iter();
+                    if targets.any(|(known, target, _)| known == id && target.only_urgent) {
+                        settings
+                            .only_urgent_until
+                            .insert(id.clone(), decision.fact.ts);
+                    }
                     settings.targets.retain(|(known, ..)| known != id);
                     settings.targets.extend(
                         to.clone().map(|target| {
@@ -107,6 +115,13 @@ impl PersonalSettings {
         }
         settings.targets.sort_by_key(|(_, target, _)| target.added);
         settings
+    }
+
+    /// Returns the time of the oldest ordinary message that the target may get. Nothing records the messages that it has
+    /// not wanted, so a node that reads its log again would send them.
+    pub(crate) fn gets_messages_from(&self, id: &TargetId, target: &Target) -> Ts {
+        let only_urgent_until = self.only_urgent_until.get(id).copied();
+        target.added.max(only_urgent_until.unwrap_or_default())
     }
 
     /// Returns the quiet hours with the name of their time zone.

@@ -289,7 +289,8 @@ impl Noting {
             let needs_mention =
                 kind == TargetKind::Mail && NotifyLevel::default_in(&room) != NotifyLevel::All;
             let has_first_text = edited.is_some() && level == NotifyLevel::All && !needs_mention;
-            let is_due = written >= unless_future(target.added, now.max(ts))
+            let from = recipient.settings.gets_messages_from(id, target);
+            let is_due = written >= unless_future(from, now.max(ts))
                 && (is_mention || !needs_mention)
                 && !has_first_text;
             (is_due && notifier.options().offers(kind)).then_some((key, note))
