@@ -181,6 +181,16 @@ impl Roster {
         down.map(|entry| entry.member.clone()).collect()
     }
 
+    /// Returns the names of the nodes that were shut down normally, however long ago.
+    pub(crate) fn nodes_shut_down(&self) -> BTreeSet<String> {
+        let members = self.entries.iter().map(|entry| &entry.member);
+        let nodes = members.filter(|member| member.role == Role::Node);
+        nodes
+            .filter(|node| node.absence.is_some_and(|absence| absence.is_planned))
+            .map(|node| node.name.clone())
+            .collect()
+    }
+
     fn absent(&self) -> Vec<Member> {
         let members = self.entries.iter().map(|entry| &entry.member);
         members

@@ -4,7 +4,9 @@ use std::net::SocketAddr;
 
 use serde_json::json;
 
-use super::{SHORT_WAITS, joining, node, person, same_person, wait_for_alarms, wait_for_states};
+use super::{
+    SHORT_WAITS, health_where, joining, node, person, same_person, wait_for_alarms, wait_for_states,
+};
 use crate::support::cluster::wait_until;
 use crate::support::people::accepted;
 use crate::support::programs::{RunningProgram, Workspace};
@@ -88,6 +90,28 @@ async fn the_only_node_tells_its_clients_the_load_balancer_and_the_owners_phone_
     disk.heal();
     olga.next("sent").await;
     wait_for_ready(web, 200, "fit").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_whose_peer_was_shut_down_is_not_cut_off() {
+    let space = Workspace::new();
+    let n1 = node(&space, "n1", &[]);
+    let n2 = joining(&space, "n2", &n1);
+    let mut olga = person(&space, &n1, "olga", "owner").await;
+    wait_for_states(&mut olga, "nodes", &["up"; 2]).await;
+    n2.stop();
+    wait_for_states(&mut olga, "nodes", &["up", "down"]).await;
+    // This takes longer than a node waits before it calls itself cut off.
+    health_where(&mut olga, "down for eight seconds", |health| {
+        let [now, since] = [&health["time"], &health["nodes"][1]["since"]];
+        now.as_i64().unwrap() - since.as_i64().unwrap() > 8_000_000
+    })
+    .await;
+    assert_eq!(
+        olga.request(json!({"type": "fitness"})).await["state"],
+        "fit"
+    );
+    wait_for_alarms(&mut olga, &["node_down"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

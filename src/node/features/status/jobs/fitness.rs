@@ -69,7 +69,8 @@ fn has_sound_peer(shared: &Shared) -> bool {
     shared.health.peers.pick(is_sound).contains(&true)
 }
 
-/// A node that was shut down normally serves nobody, so it is not missed while it has time to come back.
+/// A node that was shut down normally serves nobody, so this one is not cut off from anybody by its absence. If it has
+/// started again behind a partition, it misses this node, and warns its own people.
 fn in_cluster(shared: &Shared) -> Fitness {
     if shared
         .catch_up
@@ -79,15 +80,13 @@ fn in_cluster(shared: &Shared) -> Fitness {
         return Fitness::CannotStore;
     }
     let health = lock(&shared.health.latest).clone();
-    let count = |state| {
-        health
-            .nodes
-            .iter()
-            .filter(|node| node.state == state)
-            .count()
-    };
-    let reached = count(Presence::Up).saturating_sub(1);
-    Fitness::of_reach(reached, count(Presence::Down) + count(Presence::Awaited))
+    let shut_down = lock(&shared.health.record).roster.nodes_shut_down();
+    let (up, absent): (Vec<_>, Vec<_>) = health
+        .nodes
+        .iter()
+        .partition(|node| node.state == Presence::Up);
+    let lost = absent.iter().filter(|node| !shut_down.contains(&node.name));
+    Fitness::of_reach(up.len().saturating_sub(1), lost.count())
 }
 
 pub(super) async fn probe_disk(shared: Arc<Shared>) {
