@@ -96,6 +96,26 @@ async fn an_emptied_field_is_emptied_or_its_error_says_why_not() {
 }
 
 #[tokio::test]
+async fn emptying_the_working_hours_or_all_fields_of_a_heartbeat_removes_them() {
+    let mut team = start().await;
+    for (opened, field) in team.settings().await {
+        if field.key != "hours" && field.key != "urgent" {
+            continue;
+        }
+        let mut emptied = opened.with(&field, typed(&field, ""));
+        if field.key == "urgent" {
+            assert_names_field(&team.error_of(&emptied).await, &opened, &field);
+            emptied.0.insert("every".to_owned(), typed(&field, ""));
+        }
+        team.save(&emptied).await;
+        let value = team.reopen(&opened).await.value(&field);
+        let is_none = is_empty(&value) || value == typed(&field, "off");
+        assert!(is_none, "{}: {value:?}", opened.place(&field));
+    }
+    team.stop().await;
+}
+
+#[tokio::test]
 async fn an_error_in_a_form_names_the_field_and_no_command() {
     let mut team = start().await;
     for opened in team.forms().await {

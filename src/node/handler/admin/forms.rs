@@ -109,6 +109,7 @@ impl ShownForm {
                 self.label
             )));
         };
+        let mut emptied = None;
         for field in &present.fields {
             let shown = self.fields.iter().find(|shown| shown.key == field.key);
             let shown = shown.and_then(|shown| shown.value.as_ref());
@@ -117,7 +118,10 @@ impl ShownForm {
             };
             let value = match values.0.remove(&field.key) {
                 Some(sent) if shown.is_none_or(|shown| text_of(shown) != text_of(&sent)) => {
-                    let value = edited_value(present, field, sent)?;
+                    let value = edited_value(field, sent);
+                    if text_of(&value).is_empty() {
+                        emptied.get_or_insert(field);
+                    }
                     let is_outdated = shown.is_some_and(|shown| shown != now);
                     if is_outdated && text_of(&value) != text_of(now) {
                         return Err(outdated(field, now));
@@ -127,6 +131,13 @@ impl ShownForm {
                 _ => now.clone(),
             };
             values.0.insert(field.key.clone(), value);
+        }
+        if let Some(field) = emptied
+            && values
+                .parse()
+                .is_ok_and(|action| keeps_empty_values(&action))
+        {
+            return Err(invalid(format!("{}: this cannot be empty", field.label)));
         }
         *self = ShownForm::new(present, self.row.take());
         Ok(())
@@ -147,27 +158,24 @@ fn split_field_error(message: &str) -> Option<(&str, &str)> {
     message.strip_prefix("field \"")?.split_once("\": ")
 }
 
-fn edited_value(form: &Form, field: &FormField, sent: FormValue) -> Result<FormValue, Refusal> {
-    if !text_of(&sent).is_empty() {
-        return Ok(sent);
-    }
+fn edited_value(field: &FormField, sent: FormValue) -> FormValue {
     let mut choices = field.choices.iter();
     let none = choices.find(|choice| NONE_CHOICES.contains(&choice.as_str()));
     match (none, &sent) {
-        (Some(none), FormValue::Text(_)) => Ok(FormValue::Text(none.clone())),
-        _ if keeps_empty_values(&form.change.parse()?) => {
-            Err(invalid(format!("{}: this cannot be empty", field.label)))
+        (Some(none), FormValue::Text(text)) if text.trim().is_empty() => {
+            FormValue::Text(none.clone())
         }
-        _ => Ok(sent),
+        _ => sent,
     }
 }
 
 /// The command line sends an empty value for an option that is left out, so these actions take it for "unchanged".
 fn keeps_empty_values(action: &Action) -> bool {
-    matches!(
-        action,
-        Action::RotateGroup { .. } | Action::ExpectHeartbeat { .. } | Action::SetExternal { .. }
-    )
+    match action {
+        Action::RotateGroup { .. } | Action::SetExternal { .. } => true,
+        Action::ExpectHeartbeat { every, .. } => every.trim() != "off",
+        _ => false,
+    }
 }
 
 fn outdated(field: &FormField, now: &FormValue) -> Refusal {
