@@ -400,13 +400,33 @@ pub(super) async fn leave(
     context: &RequestContext,
     request: request::Leave,
 ) -> Result<Reply<answer::Ok>, RequestError> {
-    let RoomKey::Room(room) = context.authorize_room(&request.room)? else {
+    let room = match context.authorize_room(&request.room) {
+        Err(RequestError::NotInRoom(room)) => {
+            return Err(nothing_to_leave(context, room).await?.into());
+        }
+        room => room?,
+    };
+    let RoomKey::Room(room) = room else {
         let message = "a direct conversation cannot be left";
         return Err(Refusal::new(ErrorCode::BadRoom, message).into());
     };
     let answer = end_subscription(context, &room);
     own_rooms::remove(context, &room).await;
     Ok(answer)
+}
+
+/// Unlike the usual error for a room that the session is not in, this one does not advise joining it.
+async fn nothing_to_leave(context: &RequestContext, room: RoomName) -> Result<Refusal, StoreError> {
+    let exists = context.shared.room_exists(&room).await?;
+    let label = context.room_label(&RoomKey::Room(room));
+    Ok(if exists {
+        Refusal::new(
+            ErrorCode::NotInRoom,
+            format!("you are not in the room {label}"),
+        )
+    } else {
+        Refusal::new(ErrorCode::NoSuchRoom, format!("there is no room {label}"))
+    })
 }
 
 pub(super) async fn unsubscribe(
