@@ -21,7 +21,8 @@ pub struct SlashCommand {
     /// The arguments as help shows them, such as `NAME [TEXT]`.
     pub arguments: &'static str,
     /// The terminal client and the web app refuse more words, so that no command acts on something other than what was
-    /// typed. Telnet and IRC leave that to their handlers, because their users type lines such as `/quit good night`.
+    /// typed. Telnet refuses them only after a command without arguments, and IRC leaves it to its handlers, because
+    /// their users type lines such as `/part ops good night`.
     pub words_max: usize,
     pub help: &'static str,
     /// The heading under which help lists the command.

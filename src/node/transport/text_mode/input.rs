@@ -95,6 +95,11 @@ fn run_command(
         }
         return Ok(());
     };
+    let row = command.row();
+    let takes_no_words = row.words_max == 0 && row.arguments.is_empty();
+    if takes_no_words && !rest.is_empty() {
+        return Err(usage(command));
+    }
     match command {
         TelnetCommand::Help => show_help(mode, out),
         TelnetCommand::Quit => mode.send(ClientFrame::Quit {}),
@@ -151,7 +156,6 @@ fn run_command(
         TelnetCommand::Resolve => mode.resolve(rest, out),
         TelnetCommand::Pages => mode.list_pages(rest, out),
         TelnetCommand::Group => mode.group(rest)?,
-        TelnetCommand::Pins if !rest.is_empty() => return Err(usage(command)),
         TelnetCommand::Pins => {
             let room = room_or_current(mode, "")?;
             mode.send_and_wait(

@@ -20,6 +20,7 @@ mod held_edits;
 mod input;
 mod line_editing;
 mod line_parts;
+mod links;
 mod name_claim;
 mod paging;
 mod presence;

@@ -10,6 +10,7 @@ use chat_protocol::{ClientFrame, ErrorCode, Re, Response, ServerFrame, account_t
 use unicode_width::UnicodeWidthStr;
 
 use super::line_parts::{self, write_notice};
+use super::links::spell_out;
 use super::paging::WATCHING_RE;
 use super::room_states::MOVING_RE;
 use super::{
@@ -389,7 +390,7 @@ fn message_updated(mode: &mut TextMode, update: &MessageUpdate, out: &mut Vec<u8
         room_notice(
             mode,
             &update.room,
-            &format!("{which} was edited: {text}"),
+            &format!("{which} was edited: {}", spell_out(text)),
             out,
         );
     } else if let Some(reactions) = &update.reactions
@@ -512,8 +513,8 @@ fn message(mode: &mut TextMode, message: &Message, out: &mut Vec<u8>) {
         },
     };
     let text = match &message.text {
-        Some(text) if !message.deleted => text.as_str(),
-        Some(_) | None => "(deleted)",
+        Some(text) if !message.deleted => spell_out(text),
+        Some(_) | None => "(deleted)".to_owned(),
     };
     let mark = if mode.is_external(&message.uid) {
         " (external)"

@@ -257,6 +257,17 @@ fn each_text_command_sends_its_request() {
 }
 
 #[test]
+fn a_command_without_arguments_does_nothing_if_words_follow() {
+    let mut person = TestTerminal::in_lobby();
+    for verb in ["/away", "/back", "/rooms", "/pins", "/quit"] {
+        person.type_line(&format!("{verb} for lunch"));
+        let screen = person.screen();
+        assert!(screen[0].starts_with(&format!("-- {verb}: ")), "{screen:?}");
+    }
+    assert_eq!(person.requests(), []);
+}
+
+#[test]
 fn a_command_with_missing_arguments_shows_its_usage() {
     let mut person = TestTerminal::in_lobby();
     for typed in ["/join", "/msg", "/msg bob", "/history soon"] {

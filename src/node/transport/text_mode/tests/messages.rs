@@ -185,3 +185,27 @@ fn a_reply_quotes_no_deleted_or_expired_text() {
         ]
     );
 }
+
+#[test]
+fn a_link_shows_its_label_and_then_its_address() {
+    for (text, shown) in [
+        (
+            "[a [1]](https://a.example) · [b](https://a.example)",
+            "a [1] <https://a.example> · b <https://a.example>",
+        ),
+        (
+            "[x] **[größe](https://a.example/(1))**",
+            "[x] **größe <https://a.example/(1)>**",
+        ),
+        (
+            "`[code](https://a.example)` list[0](1)",
+            "`[code](https://a.example)` list[0](1)",
+        ),
+        ("see https://a.example", "see https://a.example"),
+    ] {
+        let mut person = TestTerminal::in_lobby();
+        person.receive(&new_message(message("lobby", "1", text)));
+        let screen = person.screen().join("\n");
+        assert!(screen.ends_with(&format!(": {shown}")), "{screen}");
+    }
+}
