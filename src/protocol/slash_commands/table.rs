@@ -168,7 +168,7 @@ slash_commands! {
             => terminal {} web {} telnet { help: "mark yourself away, until you type /back" };
         Back ["back"] "", 0, "clear your away status"
             => terminal {} web {} telnet { has_line_in_help: false };
-        Notify ["notify"] "[all|mentions|none]", ANY_WORDS, "show notification settings and phones, or set this room's level; words WORD…: keywords that highlight and notify; ntfy URL, mail ADDRESS: push and pages on your phone; test; names on|off: your name without @ notifies you; urgent on|off, alarms on|off: these notify in quiet hours"
+        Notify ["notify"] "[all|mentions|none]", ANY_WORDS, "show notification settings and phones, or set this room's level; words WORD…: keywords that highlight and notify; ntfy URL, mail ADDRESS: push and pages on your phone; test; only-urgent NUMBER on|off: only pages go to that phone; names on|off: your name without @ notifies you; urgent on|off, alarms on|off: these notify in quiet hours"
             => terminal {} web {};
         Dnd ["dnd"] "[1h|off]", ANY_WORDS, "do not disturb: pause (snooze) notifications on all your devices"
             => terminal {} web {};
@@ -224,7 +224,7 @@ slash_commands! {
                web { arguments: "[all]", help: "sign out other devices; all secures your account after somebody has used it" };
         LogOut ["logout"] "", 0, "sign out here, and delete what this device has stored"
             => terminal {} web {};
-        TwoFactor ["2fa"] "[on|off]", 1, "two-factor authentication; owners: /2fa required"
+        TwoFactor ["2fa"] "[on|off]", 1, "two-factor authentication; administrators: /2fa who; owners: /2fa required"
             => terminal {} web {};
         Former ["former"] "", 0, "switch back to the guest that you were before /code"
             => terminal {} web {};

@@ -69,7 +69,7 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
     ["picture","[off]","set or remove your profile picture"],
     ["away","","mark yourself away; /status TEXT tells others why"],
     ["back","","clear your away status"],
-    ["notify","[all|mentions|none]","show notification settings and phones, or set this room's level; words WORD…: keywords that highlight and notify; ntfy URL, mail ADDRESS: push and pages on your phone; test; names on|off: your name without @ notifies you; urgent on|off, alarms on|off: these notify in quiet hours"],
+    ["notify","[all|mentions|none]","show notification settings and phones, or set this room's level; words WORD…: keywords that highlight and notify; ntfy URL, mail ADDRESS: push and pages on your phone; test; only-urgent NUMBER on|off: only pages go to that phone; names on|off: your name without @ notifies you; urgent on|off, alarms on|off: these notify in quiet hours"],
     ["dnd","[1h|off]","do not disturb: pause (snooze) notifications on all your devices"],
     ["favourite","[ROOM]","add a room to your favourites, or remove it"],
     ["mute","[ROOM]","mute or unmute a room: only mentions count as unread"],
@@ -87,7 +87,7 @@ export const COMMAND_GROUPS: { title: string; commands: CommandHelp[] }[] = [
     ["devices","","where you are signed in"],
     ["signout","[all]","sign out other devices; all secures your account after somebody has used it"],
     ["logout","","sign out here, and delete what this device has stored"],
-    ["2fa","[on|off]","two-factor authentication; owners: /2fa required"],
+    ["2fa","[on|off]","two-factor authentication; administrators: /2fa who; owners: /2fa required"],
     ["former","","switch back to the guest that you were before /code"],
   ] },
   { title: "Apps and webhooks", commands: [
