@@ -86,6 +86,7 @@ pub(super) async fn run(context: &Context, asked: Arguments) -> Result<(), ExitE
         script,
         reads_private: true,
         bytes_max: usize::MAX,
+        shows_state: false,
     };
     if asked.ids && !context.options.json {
         return print_listing(reader.search(&search).await?, false, "-n COUNT");

@@ -15,7 +15,7 @@ use crate::cli::process::exit_error::{ExitError, failure};
 use crate::cli::reading::is_public;
 
 /// This includes a failover to another node.
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
+pub(crate) const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Reads a message's id or its link. An id may be percent-encoded, as transcripts print it.
 pub(crate) fn parse_message(typed: &str) -> Result<MessageId, String> {

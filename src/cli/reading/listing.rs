@@ -1,7 +1,7 @@
 //! A transcript with ids, for agents and people, and the same messages as JSON.
 //!
-//! Invariant: a message's text cannot pass for anything else. All that is known about a message stands before its text,
-//! and each further line of the text begins with a bar, as no other line does.
+//! Invariant: a message's text cannot pass for anything else. All that is known about a message stands before its text
+//! or in lines below it, and each further line of the text begins with a bar, as no other line does.
 
 use std::collections::HashSet;
 
@@ -14,7 +14,10 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 
-const FURTHER_LINE: &str = "\n    | ";
+use super::message_state::Pages;
+
+/// The start of a further line of a message, and of each line of a file.
+pub(super) const LINE_OF_TEXT: &str = "    | ";
 
 /// The most that a line needs for its date, time and notes, and for a heading above it.
 const LINE_BYTES_EXTRA: usize = 45;
@@ -43,6 +46,8 @@ pub(super) struct Entry {
     /// The first message of its thread, if the entry stands below that one, and so needs no id.
     pub thread: Option<MessageId>,
     pub is_mention: bool,
+    /// The lines about its reactions and its page, if the listing shows them.
+    pub state: String,
 }
 
 impl Listing {
@@ -73,6 +78,7 @@ impl Listing {
         let time = self.time_of(message);
         let from = clean(&message.from, false);
         self.transcript += &format!("{start}{time} {from}{notes}: {}\n", printed_text(message));
+        self.transcript += &entry.state;
         self.json.push(entry.to_json());
     }
 
@@ -119,6 +125,7 @@ impl Entry {
             message,
             thread: None,
             is_mention: false,
+            state: String::new(),
         }
     }
 
@@ -128,6 +135,13 @@ impl Entry {
             thread,
             ..Entry::alone(message)
         }
+    }
+
+    pub(super) fn with_state(mut self, pages: Option<&Pages>) -> Entry {
+        if let Some(pages) = pages {
+            self.state = pages.lines_below(&self.message);
+        }
+        self
     }
 
     /// Returns the message that this one answers, unless the listing shows that by its order.
@@ -163,6 +177,7 @@ pub(super) fn count_fitting(entries: &[Entry], bytes_max: usize) -> usize {
         let message = &entry.message;
         let id = entry.thread.as_ref().unwrap_or(&message.id);
         bytes += printed_text(message).len() + message.from.len() + LINE_BYTES_EXTRA;
+        bytes += entry.state.len();
         bytes += if threads.insert(id) {
             printed_id(id).len()
         } else {
@@ -182,7 +197,8 @@ pub(crate) fn printed_id(id: &MessageId) -> String {
 }
 
 pub(crate) fn printed_text(message: &Message) -> String {
-    clean_to_edit(message.text.as_deref().unwrap_or_default()).replace('\n', FURTHER_LINE)
+    clean_to_edit(message.text.as_deref().unwrap_or_default())
+        .replace('\n', &format!("\n{LINE_OF_TEXT}"))
 }
 
 #[cfg(test)]

@@ -1,17 +1,19 @@
-//! Reads what is unread, a thread, a room or the results of a search, for the commands and for the tools of `chat mcp`.
-//! Reading marks nothing as read.
+//! Reads what is unread, a thread, a room, a text file or the results of a search, for the commands and for the tools of
+//! `chat mcp`. Reading marks nothing as read.
 
 mod listing;
+mod message_state;
 pub(super) mod options;
+mod text_file;
 mod unread;
 
 use chat_protocol::limits::HISTORY_MAX;
-use chat_protocol::server::Message;
 use chat_protocol::{HistoryRange, MessageId, RoomRef, Ts, answer, dates, request};
 use jiff::tz::TimeZone;
 
 use self::listing::{Entry, count_fitting};
 pub(crate) use self::listing::{Listing, Rest, printed_id, printed_text};
+use self::message_state::Pages;
 use crate::cli::connection::requests::{enter, fetch, find_message};
 use crate::cli::connection::script_client::ScriptClient;
 use crate::cli::process::exit_error::{ExitError, failure};
@@ -24,6 +26,8 @@ pub(crate) struct Reader<'a> {
     /// Whether private rooms and conversations are read too.
     pub reads_private: bool,
     pub bytes_max: usize,
+    /// Whether a thread and a room are listed with their reactions, and with the state of their pages.
+    pub shows_state: bool,
 }
 
 pub(crate) struct Search {
@@ -45,6 +49,7 @@ impl Reader<'_> {
         let (room, message) = find_message(self.script, id).await?;
         self.check_readable(&message.room)?;
         enter(self.script, &room).await?;
+        let pages = self.pages().await?;
         let mut entries: Vec<Entry> = Vec::new();
         let mut has_more = true;
         let mut first = id.clone();
@@ -61,7 +66,7 @@ impl Reader<'_> {
             entries.extend(
                 page.messages
                     .into_iter()
-                    .map(|message| Entry::in_thread(message, &first)),
+                    .map(|message| Entry::in_thread(message, &first).with_state(pages.as_ref())),
             );
         }
         let count = count_fitting(&entries, self.bytes_max);
@@ -93,8 +98,10 @@ impl Reader<'_> {
         let page = fetch(self.script, request).await?;
         // The name of a room that was public still leads to it.
         self.check_readable(&page.room)?;
-        let newest_first = Vec::from_iter(page.messages.into_iter().rev());
-        Ok(self.newest(newest_first, page.more, "Older messages"))
+        let pages = self.pages().await?;
+        let newest_first = page.messages.into_iter().rev();
+        let entries = newest_first.map(|message| Entry::alone(message).with_state(pages.as_ref()));
+        Ok(self.newest(entries.collect(), page.more, "Older messages"))
     }
 
     /// Finds up to `count` messages, the newest first. `more` in the answer says whether there are older ones.
@@ -134,7 +141,8 @@ impl Reader<'_> {
     pub(crate) async fn search(&mut self, search: &Search) -> Result<Listing, ExitError> {
         let found = self.find(search).await?;
         let is_empty = found.messages.is_empty();
-        let mut listing = self.newest(found.messages, found.more, "Older results");
+        let entries = found.messages.into_iter().map(Entry::alone).collect();
+        let mut listing = self.newest(entries, found.more, "Older results");
         listing
             .notes
             .extend(is_empty.then(|| "No message matches.".to_owned()));
@@ -146,9 +154,15 @@ impl Reader<'_> {
         Ok(listing)
     }
 
-    /// Lists as many of the newest messages as fit, in the order of their times.
-    fn newest(&self, newest_first: Vec<Message>, has_more: bool, rest: &str) -> Listing {
-        let mut entries = Vec::from_iter(newest_first.into_iter().map(Entry::alone));
+    async fn pages(&mut self) -> Result<Option<Pages>, ExitError> {
+        if !self.shows_state {
+            return Ok(None);
+        }
+        Pages::fetch(self.script).await.map(Some)
+    }
+
+    /// Lists as many entries as fit, in the order of their times. `entries` begins with the newest.
+    fn newest(&self, mut entries: Vec<Entry>, has_more: bool, rest: &str) -> Listing {
         let count = count_fitting(&entries, self.bytes_max);
         let mut listing = Listing::default();
         if has_more || count < entries.len() {

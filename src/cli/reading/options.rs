@@ -64,6 +64,7 @@ impl Length {
             script,
             reads_private: true,
             bytes_max,
+            shows_state: false,
         }
     }
 }

@@ -78,6 +78,7 @@ impl Reader<'_> {
                 is_mention: unread.mention,
                 message: unread.message,
                 thread: unread.thread,
+                state: String::new(),
             }));
             let total = page.count as usize;
             if is_last

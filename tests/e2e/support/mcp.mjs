@@ -12,6 +12,7 @@ const MESSAGE_ID = /\b[a-z0-9]{12}\.[\w-]{20,}/g;
 
 /** A listing adds the date to a time after midnight has passed. */
 const TIME = /(\d{4}-\d\d-\d\d )?\b\d\d:\d\d(?= )/g;
+const WEB_ADDRESS = /http:\/\/[^/]+(?=\/files\/)/g;
 const SERVER_VERSION = /(?<="name":"chat","version":")[^"]+/g;
 
 export const transcript_file = (client) => `${root}/tests/e2e/samples/mcp-${client}.txt`;
@@ -53,12 +54,16 @@ export async function call_every_tool(on_end, connect) {
   await with_server("An app", app, {}, async (agent) => {
     await reply(agent);
     await get_approvals(agent, question);
+    const attach = ["send", "ops", "--node", node.listen, "--file", "-", "--file-name", "pool.log"];
+    execFileSync(program("chat"), attach, { ...COMMAND_TIMEOUT, env: chat.space.env(), input: "100 of 100\n", stdio: "pipe" });
+    await read_log(agent);
   });
-  return ids.replace(sections.join("\n")).replace(TIME, "<time>").replace(SERVER_VERSION, "<version>");
+  const transcript = ids.replace(sections.join("\n"));
+  return transcript.replace(TIME, "<time>").replace(WEB_ADDRESS, "<address>").replace(SERVER_VERSION, "<version>");
 }
 
 async function catch_up({ tools, call }) {
-  assert.deepEqual(tools, ["unread", "read", "search"]);
+  assert.deepEqual(tools, ["unread", "read", "read_file", "search"]);
   const unread = await call("unread", {});
   assert.match(unread, /## ops · 1 unread\n.* bo \(for you\): @ann checkout returns 502/);
   assert.match(await call("read", { message: first_id(unread) }), /## ops · thread .*\n.* bo.*: @ann checkout returns 502/);
@@ -77,7 +82,7 @@ async function ask_in_vain({ call, ann }) {
 }
 
 async function reply({ tools, call, ann }) {
-  assert.deepEqual(tools, ["read", "search", "send", "ask", "wait"]);
+  assert.deepEqual(tools, ["read", "read_file", "search", "send", "ask", "wait"]);
   assert.equal(await call("read", {}), "## ops\n");
   assert.match(await call("read", { room: "ops" }), /bo.*: @ann checkout returns 502\n.* robot.*: @ann Restart db2\?/);
   const reply_to = first_id(await call("search", { query: "checkout from:bo" }));
@@ -101,6 +106,11 @@ async function get_approvals({ call, ann }, earlier_question) {
   assert.match(answer, /^-- Approved by ann/);
   const outcomes = (await history(ann)).filter((message) => message.text.startsWith("Approved by"));
   assert.deepEqual(outcomes.map((message) => message.reply_to), [earlier_question, question]);
+}
+
+async function read_log({ call }) {
+  const [link] = (await call("search", { query: "has:file" })).match(/files\/[^)]+/);
+  assert.equal(await call("read_file", { link }), "## ops · file of ann: pool.log\n    | 100 of 100\n");
 }
 
 const history = async (person) => (await person.expect({ type: "history", room: "ops" })).messages;

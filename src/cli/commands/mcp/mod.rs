@@ -1,5 +1,6 @@
 //! `chat mcp`: serves the chat to an AI agent. [`server`] speaks the protocol, and [`tools`] does the work.
 
+mod arguments;
 mod open_questions;
 mod server;
 mod tools;
