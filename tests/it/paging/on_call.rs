@@ -4,7 +4,7 @@ use jiff::{Timestamp, ToSpan};
 use serde_json::{Value, json};
 
 use super::on_call_team::{Team, firing, is_told};
-use crate::support::notifications::member;
+use crate::support::notifications::{member, notify};
 use crate::support::people::{PASSWORD, accepted};
 
 #[tokio::test]
@@ -136,6 +136,28 @@ async fn a_day_before_a_shift_without_a_phone_that_person_and_the_owner_hear_of_
     )
     .await;
     is_told(&mut team.ann, "Your last notification device was removed").await;
+}
+
+#[tokio::test]
+async fn each_notice_about_shifts_says_what_it_is_and_has_the_readers_time_zone() {
+    let mut team = Team::start(300_000).await;
+    let mut cy = member(&team.chat.node, "cy").await;
+    for reader in [&mut team.bo, &mut cy] {
+        notify(reader, json!({"zone": "Asia/Tokyo"})).await;
+    }
+    team.run("group rotate oncall bo cy --every 1d --zone UTC");
+    let mut notices = vec![is_told(&mut team.bo, "Open pages").await];
+    // Two jobs send the list of shifts and the warning of the missing device, in any order.
+    for _ in 0..2 {
+        notices.push(is_told(&mut cy, "on call for").await);
+    }
+    for notice in notices {
+        assert!(notice.starts_with("📅 Shift notice: "), "{notice}");
+        assert!(
+            notice.contains("JST") && !notice.contains("UTC"),
+            "{notice}"
+        );
+    }
 }
 
 #[tokio::test]

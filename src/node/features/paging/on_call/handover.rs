@@ -15,10 +15,24 @@ use crate::features::paging::pages::UrgentState;
 use crate::features::paging::pages::devices::TEST_REQUEST;
 use crate::shared::own_messages;
 
+/// Begins each message about shifts. The app `alarms` sends them, whose name alone suggests an emergency.
+const SHIFT_NOTICE_LABEL: &str = "📅 Shift notice:";
+
 /// The list of pages leaves this many characters of a message to the sentences around it.
 const SENTENCES_CHARS_MAX: usize = 1_000;
 
 impl Paging<'_> {
+    /// Sends the person a direct message about their shifts, unless one with this `topic` was sent before.
+    pub(in crate::features::paging) async fn tell_of_shifts(
+        &self,
+        uid: &Uid,
+        topic: &str,
+        text: &str,
+    ) -> Result<(), Refusal> {
+        let text = format!("{SHIFT_NOTICE_LABEL} {text}");
+        own_messages::tell_member(self.shared, uid, topic, &text).await
+    }
+
     /// Returns the zone for a message to the person about these shifts: their own, or else the rotation's.
     pub(in crate::features::paging) fn zone_for(&self, uid: &Uid, roster: &Roster) -> TimeZone {
         let own = self
@@ -116,13 +130,8 @@ impl Paging<'_> {
         if self.needs_test(person, from) {
             text += &format!("\n\n{TEST_REQUEST}");
         }
-        own_messages::tell_member(
-            self.shared,
-            person,
-            &format!("shift {key} {}", from.0),
-            &text,
-        )
-        .await
+        self.tell_of_shifts(person, &format!("shift {key} {}", from.0), &text)
+            .await
     }
 
     fn handover_item(&self, page: &UrgentState) -> String {

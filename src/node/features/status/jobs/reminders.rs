@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use chat_protocol::fact::Rank;
 use chat_protocol::time::{DAY, micros};
+use chat_protocol::zones::find_zone;
 use chat_protocol::{Ts, Uid};
 use jiff::tz::TimeZone;
 use tokio::time::sleep;
@@ -116,7 +117,8 @@ fn of_second_factor(accounts: &Accounts, uid: &Uid, now: Ts) -> Option<Reminder>
 fn of_end_date(accounts: &Accounts, uid: &Uid, now: Ts) -> Option<Reminder> {
     let until = accounts.external(uid)?.until.filter(|until| *until > now)?;
     let is_near = until.since(now) < END_DAYS * DAY;
-    let date = until.format(&TimeZone::UTC, "%Y-%m-%d at %H:%M UTC");
+    let zone = accounts.settings(uid).zone.as_deref().and_then(find_zone);
+    let date = until.format(&zone.unwrap_or(TimeZone::UTC), "%Y-%m-%d at %H:%M %Z");
     Some(Reminder {
         topic: format!("end date {} {is_near}", until.0),
         text: format!(

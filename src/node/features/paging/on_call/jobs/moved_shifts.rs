@@ -15,8 +15,8 @@ use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
 
 use crate::features::paging::on_call::comparison::{MovedShifts, moved_shifts};
 use crate::features::paging::on_call::{Roster, format_time};
+use crate::shared::Shared;
 use crate::shared::catching_up::Need;
-use crate::shared::{Shared, own_messages};
 
 /// A starting node looks at the changes of this last time, in case it has stopped before it told of one.
 const RECHECKED: Duration = days(1);
@@ -129,7 +129,10 @@ async fn tell(shared: &Shared, change: &Change) -> Result<(), Refusal> {
     for (uid, sections) in messages {
         if !shared.accounts.read(|accounts| accounts.is_removed(&uid)) {
             let text = text(shared, &uid, &sections, at);
-            own_messages::tell_member(shared, &uid, &topic(&sections, at), &text).await?;
+            shared
+                .paging()
+                .tell_of_shifts(&uid, &topic(&sections, at), &text)
+                .await?;
         }
     }
     Ok(())

@@ -9,9 +9,9 @@ use chat_protocol::time::DAY;
 use chat_protocol::{RoomKey, Ts, Uid};
 
 use crate::features::notifications;
-use crate::features::paging::on_call::{NEVER, Roster};
+use crate::features::paging::on_call::{NEVER, Roster, format_time};
 use crate::features::paging::pages::devices::{ADD_DEVICE_ADVICE, TEST_REQUEST};
-use crate::shared::{Shared, own_messages};
+use crate::shared::Shared;
 
 #[derive(Default)]
 pub(super) struct Reachability {
@@ -72,13 +72,14 @@ impl Reachability {
             let Some(uid) = duty.people.pop() else {
                 continue;
             };
-            let from = schedule.format_time(duty.from);
+            let from = format_time(duty.from, &shared.paging().zone_for(&uid, roster));
             // Working hours divide a shift, whose person is warned only once.
             let shift_begins = schedule.shift_at(duty.from).start;
             if !shared.paging().has_device(&uid) {
                 let name = shared.named_user(&uid).name;
                 problems.push(format!(
-                    "{name} is on call for @{group} from {from}, but has no notification device"
+                    "{name} is on call for @{group} from {}, but has no notification device",
+                    schedule.format_time(duty.from)
                 ));
                 let text = format!(
                     "You are on call for `@{group}` from {from}, but have no notification device. {ADD_DEVICE_ADVICE}"
@@ -113,7 +114,9 @@ impl Reachability {
         let of_shift = format!("{topic} {}", shift_begins.0);
         let warned = self.warned.entry((topic, uid.clone())).or_default();
         if *warned < shift_begins
-            && own_messages::tell_member(shared, &uid, &of_shift, text)
+            && shared
+                .paging()
+                .tell_of_shifts(&uid, &of_shift, text)
                 .await
                 .is_ok()
         {
