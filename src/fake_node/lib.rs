@@ -41,7 +41,7 @@ const REQUESTS: &[(&str, &str, Handler)] = &[
     ("directory", "bounded", |node, _| node.directory()),
     ("find_users", "users", FakeNode::find_users),
     ("preferences", "room muted favourite", FakeNode::preferences),
-    ("notify", "words ignore", FakeNode::notify),
+    ("notify", "words ignore zone", FakeNode::notify),
     ("team", "", |_, _| json!({"type": "team", "rooms": []})),
     ("groups", "", |_, _| json!({"type": "groups", "groups": []})),
     ("followed_threads", "unread", |_, _| json!({"type": "followed_threads", "threads": []})),
@@ -94,6 +94,7 @@ pub struct FakeNode {
     muted: Vec<String>,
     /// The lists that alice has stored with `notify`.
     filter: Option<Filter>,
+    zone: Option<String>,
     /// The positions that each of her clients has saved.
     receipts: BTreeMap<String, Value>,
 }
@@ -157,6 +158,9 @@ impl FakeNode {
 
     fn notify(&mut self, request: &Value) -> Value {
         let is_change = request["words"].is_array() || request["ignore"].is_array();
+        let new_zone = request["zone"].as_str().map(str::to_owned);
+        let has_new_zone = new_zone.is_some() && new_zone != self.zone;
+        self.zone = new_zone.or(self.zone.take());
         let filter = self.filter(request);
         let ignored = self
             .find_people(&filter.ignored)
@@ -164,8 +168,11 @@ impl FakeNode {
         let answer = json!({
             "type": "notify", "words": filter.words, "ignore": Value::from_iter(ignored),
             "stored": is_change || self.filter.is_some(), "levels": {}, "kinds": ["web", "ntfy"],
-            "key": self.has_password().then_some("key"), "targets": [],
+            "key": self.has_password().then_some("key"), "targets": [], "zone": self.zone,
         });
+        if has_new_zone && !is_change {
+            self.tell_watcher(answer.clone());
+        }
         if is_change {
             self.filter = Some(filter);
             self.tell_watcher(answer.clone());

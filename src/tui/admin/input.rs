@@ -2,6 +2,7 @@
 
 use chat_protocol::admin::{FormValue, ListName};
 use crossterm::event::{KeyCode, KeyEvent};
+use ratatui::layout::Position;
 
 use super::layout::{self, Target};
 use super::{load, open_row, send_change, shown, tabs};
@@ -40,6 +41,25 @@ pub(crate) fn handle(state: &mut State, input: PanelInput<'_>) {
                 _ => {}
             }
         }
+    }
+}
+
+/// Returns the label of the button in this cell, if a click on it would send a change.
+pub(crate) fn button_at(state: &State, panel: &AdminPanel, cell: Position) -> Option<String> {
+    let Target::Entry(at) = layout::screen(state, panel).target_at(cell)? else {
+        return None;
+    };
+    match panel.entries().get(at)? {
+        Entry::Form(form) if form.fields.is_empty() => Some(form.label.clone()),
+        Entry::Submit => Some("Submit".to_owned()),
+        // A click only selects a confirmation.
+        Entry::Confirm(_)
+        | Entry::Form(_)
+        | Entry::Row(_)
+        | Entry::Filters
+        | Entry::Field(..)
+        | Entry::Copy(_)
+        | Entry::Back(_) => None,
     }
 }
 

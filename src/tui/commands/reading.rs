@@ -3,6 +3,8 @@
 use super::rooms::find_open_room;
 use super::support::reject;
 use super::target::{NO_LINK, link_in, picked_or, picked_or_newest};
+use chat_protocol::MessageId;
+
 use crate::dialogs::message_list;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
@@ -88,7 +90,7 @@ pub(super) fn link(state: &mut State) -> Outcome {
     Ok(())
 }
 
-/// Follows the typed link, or else the newest one that somebody has written here.
+/// Follows the typed link or message id, or else the newest link that somebody has written here.
 pub(super) fn open(state: &mut State, arguments: &str) -> Outcome {
     let id = match arguments {
         "" => {
@@ -97,7 +99,9 @@ pub(super) fn open(state: &mut State, arguments: &str) -> Outcome {
                 .room()
                 .and_then(|room| link_in(room.timeline.message(&linking)?))
         }
-        typed => message_links::first_in(typed),
+        // `chat unread` and `chat thread` print an id in brackets.
+        typed => message_links::first_in(typed)
+            .or_else(|| MessageId::parse(typed.trim_matches(['[', ']'])).ok()),
     };
     links::open(state, id.ok_or(NO_LINK)?)
 }

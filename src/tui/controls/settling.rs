@@ -1,14 +1,26 @@
-//! Keeps a key from acting on a message that the user has had no time to see.
+//! Keeps a key or a click from acting on something that the user has had no time to see.
 //!
 //! This concerns the keys that choose their message themselves, and whose effect reaches other people at once. A key
 //! that only opens something needs no guard, and neither does one that acts on the selected message.
+//!
+//! A terminal does not tell where the mouse rests, so the guard for clicks watches the cell of the last one.
+
+use std::time::Duration;
 
 use chat_protocol::MessageId;
+use ratatui::layout::Position;
 
+use crate::admin;
 use crate::input::keys::Action;
 use crate::model::outcome::Outcome;
+use crate::model::panel::Panel;
 use crate::model::state::State;
+use crate::model::state::intent::{ClickTarget, ClickedCell};
+use crate::rows::screen;
 use crate::urgent::alerts;
+
+/// The result of a click can take a while to arrive, so its cell is watched for this long.
+const WATCH_CLICKED_CELL: Duration = Duration::from_secs(5);
 
 struct GuardedKey {
     action: Action,
@@ -23,13 +35,51 @@ const GUARDED_KEYS: &[GuardedKey] = &[GuardedKey {
     target: |state| alerts::shown_page(state).map(|page| page.id.clone()),
 }];
 
-/// Notes the keys' targets. The client calls this after each event.
+/// Notes the targets of the keys and of the clicked cell. The client calls this after each event.
 pub(crate) fn follow_up(state: &mut State) {
     for key in GUARDED_KEYS {
         let target = (key.target)(state);
         let moving = state.intent.key_targets.entry(key.action).or_default();
         moving.set(target, state.now);
     }
+    let clicked = state.intent.clicked.take();
+    if let Some(mut clicked) =
+        clicked.filter(|clicked| clicked.at.is_within_last(WATCH_CLICKED_CELL, state.now))
+    {
+        let target = click_target(state, clicked.cell);
+        clicked.target.set(Some(target), state.now);
+        state.intent.clicked = Some(clicked);
+    }
+}
+
+/// Notes a click. Fails if it would change something, and the last click on this cell had another target.
+pub(crate) fn check_click(state: &mut State, cell: Position) -> Outcome {
+    let now = state.now;
+    let present = click_target(state, cell);
+    let is_harmless = present == ClickTarget::Harmless;
+    let last = state.intent.clicked.take().filter(|last| last.cell == cell);
+    let mut target = last.map(|last| last.target).unwrap_or_default();
+    target.set(Some(present), now);
+    let has_just_changed = target.has_just_changed(now);
+    state.intent.clicked = Some(ClickedCell {
+        cell,
+        at: now,
+        target,
+    });
+    if has_just_changed && !is_harmless {
+        return Err("something else is here now: read it, and click again".to_owned());
+    }
+    Ok(())
+}
+
+fn click_target(state: &State, cell: Position) -> ClickTarget {
+    let target = match &state.panel {
+        Some(Panel::Admin(panel)) => admin::input::button_at(state, panel, cell)
+            .map(|label| ClickTarget::AdminButton(panel.screens.len(), label)),
+        _ if state.has_dialog() || state.monitor.open => None,
+        _ => screen::reaction_at(state, cell).map(|(id, emoji)| ClickTarget::Reaction(id, emoji)),
+    };
+    target.unwrap_or(ClickTarget::Harmless)
 }
 
 /// Fails if the action's target has just changed.

@@ -180,10 +180,16 @@ fn reload_after(state: &mut State, kind: ListKind, mut all: ListPage) {
     };
     let _ = request_page(state, asked, move |state, page| {
         let in_sight = layout::visible_results(state.window.size);
-        let (Ok(page), Some(list)) = (page, shown(state).filter(|list| list.kind == kind)) else {
+        let Some(list) = shown(state).filter(|list| list.kind == kind) else {
             return;
         };
-        all.extend(page);
+        match page {
+            Ok(page) => all.extend(page),
+            Err(failure) => {
+                list.freshness.needs_retry = failure.is_passing();
+                return;
+            }
+        }
         if all.next.is_some() && all.messages.len() <= list.list.at + in_sight {
             return reload_after(state, kind, all);
         }

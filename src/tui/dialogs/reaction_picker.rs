@@ -7,6 +7,7 @@ use ratatui::layout::{Position, Rect};
 use crate::input::keys::{Action, typed};
 use crate::layout::{PickerParts, reaction_picker};
 use crate::model::picker::{Picker, PickerAction};
+use crate::model::question;
 use crate::model::reaction_picker::{ReactionOption, ReactionPicker};
 use crate::model::selection::MessageTarget;
 use crate::model::state::{Overlay, State};
@@ -126,18 +127,26 @@ impl ReactionPicker {
         let me = state.reader().map(|me| &me.name);
         let offer = |emoji: &str, name: &str| {
             let names = there.and_then(|there| there.get(emoji));
+            let is_offered =
+                message.is_some_and(|message| question::offered_answer(message, emoji).is_some());
             ReactionOption {
                 emoji: emoji.to_owned(),
                 name: name.to_owned(),
-                count: names.map_or(0, Vec::len),
+                count: names
+                    .map_or(0, Vec::len)
+                    .saturating_sub(usize::from(is_offered)),
                 mine: names.zip(me).is_some_and(|(names, me)| names.contains(me)),
                 effect: message.and_then(|message| state.reaction_effect(message, emoji)),
             }
         };
         let named = |emoji: &str| offer(emoji, emoji::name_of(emoji).unwrap_or_default());
         if typed.is_empty() {
-            // The common ones come first, so that their digits never change.
-            let mut listed = emoji::QUICK_REACTIONS.to_vec();
+            // The common ones come first, so that their digits never change. Only a question has its answers instead.
+            let mut listed = if message.is_some_and(question::is_question) {
+                question::ANSWERS.map(|(emoji, _)| emoji).to_vec()
+            } else {
+                emoji::QUICK_REACTIONS.to_vec()
+            };
             let of_message = there.into_iter().flat_map(|there| there.keys());
             for emoji in of_message.chain(&state.device.recent_emoji) {
                 if listed.len() < FOUND_MAX && !listed.contains(&emoji.as_str()) {

@@ -181,7 +181,9 @@ fn reload_after(state: &mut State, mut all: Vec<Message>) {
     let serial = state.search.request_id;
     let request = find(state, all.last().map(|oldest| oldest.ts));
     let asking = state.ask_in_background(request).about(Topic::LiveList);
-    let _ = asking.quietly().then(move |state, page| {
+    let asking = asking
+        .on_failure(|state, failure| state.search.freshness.needs_retry = failure.is_passing());
+    let _ = asking.then(move |state, page| {
         if serial != state.search.request_id {
             // The user has scrolled on, or searches for something else.
             state.search.freshness.is_stale = true;

@@ -74,7 +74,11 @@ pub(crate) fn reload(state: &mut State) {
     });
     let _ = asking
         .about(Topic::LiveList)
-        .quietly()
+        .on_failure(|state, failure| {
+            if let Some(threads) = shown(state) {
+                threads.freshness.needs_retry = failure.is_passing();
+            }
+        })
         .then(|state, page| apply_newest(state, page.threads, page.next));
 }
 

@@ -34,6 +34,8 @@ pub(crate) fn reload(state: &mut State, id: MessageId, on_gone: fn(&mut State, &
         .on_failure(move |state, failure| {
             if !failure.is_passing() {
                 on_gone(state, &id);
+            } else if let Some(viewed) = shown(state) {
+                viewed.freshness.needs_retry = true;
             }
         })
         .then(|state, answer| replace(state, *answer.message));

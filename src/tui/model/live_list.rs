@@ -5,6 +5,9 @@ use std::time::Duration;
 use chat_protocol::server::{Message, MessageUpdate};
 use chat_protocol::{MessageId, Ts};
 
+/// The time after which the client repeats a reload that a busy node has rejected.
+const RETRY_AFTER: Duration = Duration::from_secs(5);
+
 /// A change that concerns the copies of messages.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum ListChange<'a> {
@@ -25,6 +28,8 @@ pub(crate) enum ListChange<'a> {
 pub(crate) struct Freshness {
     /// Whether the node may have something else by now.
     pub is_stale: bool,
+    /// Whether the last reload has failed for a passing reason.
+    pub needs_retry: bool,
     since: Option<Ts>,
 }
 
@@ -87,10 +92,16 @@ impl Freshness {
     /// Returns true if the caller has to load the list now: it is stale, or older than `age_max`.
     pub(crate) fn take_due(&mut self, now: Ts, age_max: Option<Duration>) -> bool {
         let since = *self.since.get_or_insert(now);
+        let age_max = if self.needs_retry {
+            Some(RETRY_AFTER)
+        } else {
+            age_max
+        };
         let is_old = age_max.is_some_and(|age_max| !since.is_within_last(age_max, now));
         let is_due = std::mem::take(&mut self.is_stale) || is_old;
         if is_due {
             self.since = Some(now);
+            self.needs_retry = false;
         }
         is_due
     }

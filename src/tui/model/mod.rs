@@ -19,6 +19,7 @@ pub(crate) mod outcome;
 pub(crate) mod panel;
 pub(crate) mod password_prompt;
 pub(crate) mod picker;
+pub(crate) mod question;
 pub(crate) mod quiet;
 pub(crate) mod reaction_picker;
 pub mod room;

@@ -51,9 +51,23 @@ fn hand_over(state: &mut State, settings: &NotifySettings) {
     ) && notify::are_kept_by_node(state)
     {
         changes.push(quiet_change(Some(hours), Some(zone)));
+    } else if settings.zone.is_none() {
+        store_zone(state);
     }
     for change in changes {
         let _ = notify::change(state, change);
+    }
+}
+
+/// Gives the node this machine's time zone, so that notices of shifts come in it. Over SSH, the machine is the server.
+fn store_zone(state: &mut State) {
+    let zone = zone_name(&state.zone);
+    if zone.is_some() && notify::are_kept_by_node(state) && !state.ssh.is_in_use {
+        let change = request::Notify {
+            zone,
+            ..request::Notify::default()
+        };
+        let _ = state.ask_in_background(change).quietly().then(|_, _| ());
     }
 }
 

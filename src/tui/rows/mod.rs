@@ -1,5 +1,6 @@
 //! Turns a room's timeline into rows of the screen, and finds the rows that are visible.
 
+mod addressees;
 pub(super) mod file_rows;
 mod footer_rows;
 pub(super) mod list_rows;

@@ -5,6 +5,7 @@ use chat_protocol::server::Message;
 use ratatui::text::Line;
 use unicode_segmentation::UnicodeSegmentation;
 
+use crate::model::question::offered_answer;
 use crate::model::state::State;
 use crate::text::sanitize::width;
 use crate::text::wrap::wrap;
@@ -23,16 +24,26 @@ pub(super) fn rows(state: &State, message: &Message, cells: usize) -> Vec<Line<'
         .iter()
         .filter(|(emoji, _)| !is_urgent || *emoji != URGENT_SIGN);
     let each = reactions.filter_map(|(emoji, names)| {
+        let answer = offered_answer(message, emoji);
         let names = names.iter().map(String::as_str);
         let names: Vec<&str> = names
             .filter(|name| !state.filters.ignored.contains(name))
+            .filter(|name| answer.is_none() || *name != message.from)
             .collect();
-        let named = names.iter().take(NAMES_MAX).copied();
-        let mut shown = format!("{emoji} {}", named.collect::<Vec<_>>().join(", "));
+        let mut shown = emoji.clone();
+        if let Some(meaning) = answer {
+            shown.push_str(&format!(" ({meaning})"));
+        }
+        if !names.is_empty() {
+            shown.push_str(&format!(
+                " {}",
+                names[..names.len().min(NAMES_MAX)].join(", ")
+            ));
+        }
         if names.len() > NAMES_MAX {
             shown.push_str(&format!(" +{}", names.len() - NAMES_MAX));
         }
-        (!names.is_empty()).then_some(shown)
+        (answer.is_some() || !names.is_empty()).then_some(shown)
     });
     let all = each.collect::<Vec<_>>().join("  ");
     if all.is_empty() {

@@ -1,11 +1,13 @@
 //! The regions of the screen and the shown room's timeline, for the current state.
 
-use ratatui::layout::Rect;
+use chat_protocol::MessageId;
+use ratatui::layout::{Position, Rect};
 
 use super::timeline_view::TimelineView;
 use crate::input::composer::Purpose;
 use crate::layout::{self, PROMPT_CELLS, Regions, SideLists, thread_column};
-use crate::model::state::{State, flash};
+use crate::model::panel::Panel;
+use crate::model::state::{Overlay, State, flash};
 use crate::text::sanitize::width;
 
 /// Returns how many rows Page Up and Page Down scroll: one less than the screen shows, so that one row stays visible
@@ -114,6 +116,38 @@ pub(crate) fn urgent_line(regions: &Regions) -> Rect {
         height: regions.messages.y.saturating_sub(y),
         ..regions.topic
     }
+}
+
+/// Returns whether a dialog covers the line below the heading. A waiting page then stands on the bottom line.
+pub(crate) fn covers_urgent_line(state: &State) -> bool {
+    matches!(
+        (&state.overlay, &state.panel),
+        (
+            Overlay::Help { .. } | Overlay::Search | Overlay::Switcher(_),
+            _
+        ) | (
+            Overlay::None,
+            Some(
+                Panel::Messages(_)
+                    | Panel::Threads(_)
+                    | Panel::Links(_)
+                    | Panel::Text(..)
+                    | Panel::Image(_)
+            )
+        )
+    )
+}
+
+/// Returns whether the bottom line shows a waiting page. A flash goes first, because it answers the user's last key.
+pub(crate) fn has_page_on_bottom_line(state: &State) -> bool {
+    covers_urgent_line(state) && state.flash.is_none() && state.awaiting_me().next().is_some()
+}
+
+/// Returns the reaction whose emoji is drawn in a cell of the screen, with its message.
+pub(crate) fn reaction_at(state: &State, cell: Position) -> Option<(MessageId, String)> {
+    let area = screen_regions(state).messages;
+    let view = timeline_view(state).filter(|_| area.contains(cell))?;
+    view.reaction_at(usize::from(cell.y - area.y), usize::from(cell.x - area.x))
 }
 
 /// Returns the renderer for the messages of the shown room.

@@ -2,6 +2,7 @@
 
 use std::mem::take;
 
+use chat_protocol::requests::URGENT_SIGN;
 use chat_protocol::{MessageId, Ts, Uid};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -9,7 +10,7 @@ use ratatui::text::{Line, Span};
 
 use super::quote_rows;
 use super::text_renderer::TextRenderer;
-use super::{file_rows, footer_rows, name_column, reaction_rows};
+use super::{addressees, file_rows, footer_rows, name_column, reaction_rows};
 use crate::input::keys::Action;
 use crate::model::event::OutboxEntry;
 use crate::model::room::TuiRoom;
@@ -277,6 +278,21 @@ impl<'a> TimelineView<'a> {
             Some(text) => file_lines::split(&message.id, text),
             None => ("message deleted", Vec::new()),
         };
+        // Without a server, the client does not know the apps.
+        let is_alert = self.state.directory.apps.contains(&message.uid)
+            || message.reactions.contains_key(URGENT_SIGN);
+        let mut words = words;
+        if let Some((names, rest)) =
+            addressees::split(words).filter(|_| is_alert && !self.state.display.is_plain)
+        {
+            let style = if self.state.mentions_in(names).word {
+                theme.accent()
+            } else {
+                theme.strong()
+            };
+            tail.splice(..0, [(" · ", theme.quiet()), (names, style)]);
+            words = rest;
+        }
         let mut tail = &tail[..];
         if !words.is_empty() || files.is_empty() {
             let style = if message.text.is_some() {

@@ -1,6 +1,7 @@
 //! Tests the client in a team: unread counts, members, threads, pins and links.
 
 mod admin_panel;
+mod apps;
 mod catching_up;
 mod choosing;
 mod commands_table;
@@ -38,7 +39,7 @@ use chat_fake_node::{FakeNode, Person};
 use chat_protocol::RoomRef;
 use chat_protocol::server::Message;
 use chat_protocol::{ClientFrame, ServerFrame};
-use crossterm::event::KeyCode;
+use crossterm::event::{KeyCode, KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use serde_json::{Value, json};
 
 use crate::model::event::Effect;
@@ -91,6 +92,24 @@ impl TestClient {
             .iter()
             .filter(|effect| **effect == Effect::Bell)
             .count()
+    }
+
+    /// Returns the column and the row at which a text begins. The text before it in that row has no wide characters.
+    fn cell_of(&self, text: &str) -> (u16, u16) {
+        let screen = self.screen();
+        let mut rows = screen.lines().zip(0..);
+        let found = rows
+            .find_map(|(line, row)| Some((line.split_once(text)?.0.chars().count() as u16, row)));
+        found.unwrap_or_else(|| panic!("no {text:?} on\n{screen}"))
+    }
+
+    fn click(&mut self, column: u16, row: u16) {
+        self.handle_event(crate::model::event::TuiEvent::Mouse(MouseEvent {
+            kind: MouseEventKind::Down(MouseButton::Left),
+            column,
+            row,
+            modifiers: KeyModifiers::NONE,
+        }));
     }
 
     fn looks_away(&mut self) {

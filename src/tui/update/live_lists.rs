@@ -124,8 +124,14 @@ pub(super) fn follow_up(state: &mut State) {
         Some(Panel::Messages(list)) => {
             let rooms = list.list.found.iter().map(|message| message.room.as_str());
             let age_max = age_max(state, rooms);
+            // After a new connection, the node answers for a room only once the session has joined it.
+            let can_ask = match &list.kind {
+                ListKind::Pins(room) | ListKind::Files(room) => is_live(state, &room.to_string()),
+                ListKind::Mentions | ListKind::Saved | ListKind::Lost => true,
+            };
             // The offline copy keeps its own lists current.
             if let Some(list) = message_list::shown(state)
+                && can_ask
                 && !list.is_copy
                 && !list.is_loading
                 && list.freshness.take_due(now, age_max)
@@ -197,11 +203,11 @@ fn publish_gone(state: &mut State, id: &MessageId) {
 
 /// Returns after which time a list with messages of these rooms is loaded again, unless all their changes arrive live.
 fn age_max<'a>(state: &State, rooms: impl IntoIterator<Item = &'a str>) -> Option<Duration> {
-    let is_live = |room: &str| {
-        room.starts_with('@')
-            || state
-                .index_of(room)
-                .is_some_and(|at| state.rooms[at].is_entered())
-    };
-    (!rooms.into_iter().all(is_live)).then_some(UNJOINED_REFRESH)
+    let are_live = rooms.into_iter().all(|room| is_live(state, room));
+    (!are_live).then_some(UNJOINED_REFRESH)
+}
+
+fn is_live(state: &State, room: &str) -> bool {
+    let is_entered = |at: usize| state.rooms[at].is_entered();
+    room.starts_with('@') || state.index_of(room).is_some_and(is_entered)
 }

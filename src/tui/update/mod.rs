@@ -52,6 +52,7 @@ use crate::reading::{
 };
 use crate::rooms::quotes;
 use crate::rooms::{links, places};
+use crate::rows::screen;
 use crate::threads::{pane, summaries};
 use crate::unread::{counts, marks};
 use crate::writing::{pins, sending};
@@ -259,6 +260,8 @@ fn before_key(state: &mut State, key: &KeyEvent) {
 fn press(state: &mut State, key: &KeyEvent) {
     let action = state.keys.action(key);
     let completed = state.input.completion.is_some();
+    let acknowledges =
+        action == Some(Action::AcknowledgeShown) && screen::has_page_on_bottom_line(state);
     if !matches!(action, Some(Action::Complete | Action::CompleteBack)) {
         state.input.completion = None;
     }
@@ -274,6 +277,7 @@ fn press(state: &mut State, key: &KeyEvent) {
         state.intent.to_confirm = None;
     }
     match &state.overlay {
+        _ if acknowledges => perform(state, Action::AcknowledgeShown),
         Overlay::Help { .. } => help::press(state, key),
         Overlay::LostRoom { .. } => press_at_lost_room(state, action),
         Overlay::Link(_) => press_at_link(state, action),

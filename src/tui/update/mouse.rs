@@ -6,7 +6,7 @@ use chat_protocol::MessageId;
 use crossterm::event::{MouseButton, MouseEvent, MouseEventKind};
 use ratatui::layout::{Position as Cell, Rect};
 
-use crate::controls::{panel, switcher};
+use crate::controls::{panel, settling, switcher};
 use crate::dialogs::{message_list, reaction_picker, search, thread_list};
 use crate::model::panel::PanelInput;
 use crate::model::room::TuiRoom;
@@ -91,7 +91,10 @@ fn handle_click(state: &mut State, mouse: &MouseEvent) {
     flash::key_pressed(state, false);
     reader::stop_seeking(state);
     read_marker::mark_before_hiding(state);
-    click_target(state, mouse, at);
+    match settling::check_click(state, at) {
+        Ok(()) => click_target(state, mouse, at),
+        Err(why) => state.show_flash(why),
+    }
     // Wherever the user has clicked, typing writes text afterwards.
     selection::leave_marked(state);
 }
@@ -161,9 +164,7 @@ fn click_without_dialog(state: &mut State, mouse: &MouseEvent, at: Cell) {
     }
     if parts.messages.contains(at) && !comes_back {
         let row = usize::from(mouse.row - parts.messages.y);
-        let column = usize::from(mouse.column - parts.messages.x);
-        let reaction = screen::timeline_view(state).and_then(|view| view.reaction_at(row, column));
-        if let Some((id, emoji)) = reaction {
+        if let Some((id, emoji)) = screen::reaction_at(state, at) {
             let outcome = sending::react(state, id, emoji);
             state.flash_if_failed(outcome);
             return;

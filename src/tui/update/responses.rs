@@ -1,8 +1,9 @@
 //! Handles the node's responses to the client's requests.
 
-use chat_protocol::Ts;
+use chat_protocol::health::ALARMS_APP_UID;
 use chat_protocol::requests::PersonPresence;
 use chat_protocol::server::{History, MemberInfo, RoomInfo};
+use chat_protocol::{Ts, Uid};
 
 use crate::controls::switcher;
 use crate::conversation;
@@ -38,7 +39,13 @@ pub fn history_page(state: &mut State, at: usize, about: RoomRequest, page: Hist
                 room.held.advance(&message.origin, message.seq);
             }
             room.timeline.insert_newest(page.messages, page.more);
-            if page.with.is_some_and(|with| !with.here) {
+            // An app has no session, and reads nothing later.
+            let is_app =
+                |uid: &Uid| state.directory.apps.contains(uid) || uid.as_str() == ALARMS_APP_UID;
+            if page
+                .with
+                .is_some_and(|with| !with.here && !is_app(&with.uid))
+            {
                 let title = room.title();
                 let text =
                     format!("{title} is offline: they can read your messages when they come back");

@@ -41,6 +41,10 @@ pub(crate) use status::room_tab_at;
 pub fn draw(state: &State, frame: &mut Frame<'_>) {
     state.links.on_screen.begin_screen();
     draw_parts(state, frame);
+    if screen::has_page_on_bottom_line(state) {
+        let bottom_line = frame.area().rows().next_back().unwrap_or_default();
+        attention::draw_urgent(state, bottom_line, frame.buffer_mut());
+    }
     state.links.on_screen.end_screen(frame.buffer_mut());
     // A bare text has the terminal's own colours.
     if !matches!(state.panel, Some(Panel::Text(..))) {
@@ -58,7 +62,9 @@ fn draw_parts(state: &State, frame: &mut Frame<'_>) {
     rooms::draw(state, parts.rooms, frame.buffer_mut());
     heading::draw(state, parts.topic, frame.buffer_mut());
 
-    attention::draw_urgent(state, screen::urgent_line(&parts), frame.buffer_mut());
+    if !screen::covers_urgent_line(state) {
+        attention::draw_urgent(state, screen::urgent_line(&parts), frame.buffer_mut());
+    }
     messages::draw(state, parts.messages, frame.buffer_mut());
     if let Some(beside) = screen::room_beside_thread(state) {
         heading::draw_beside_thread(state, beside, frame.buffer_mut());

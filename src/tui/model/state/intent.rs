@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 
 use chat_protocol::{MessageId, Ts};
+use ratatui::layout::Position;
 
 use super::State;
 use crate::input::keys::Action;
@@ -16,6 +17,8 @@ pub(crate) struct Intent {
     pub command: Option<CommandTargets>,
     /// The messages on which the keys act that choose their target themselves.
     pub key_targets: HashMap<Action, MovingTarget<MessageId>>,
+    /// The cell of a recent click, which a second click may hit again.
+    pub clicked: Option<ClickedCell>,
     /// The removal that waits for the confirming key.
     pub removal: Option<(Removal, MessageId)>,
     /// The letters that an open list has taken as keys, and the time of the last one. They may begin a sentence.
@@ -27,6 +30,23 @@ pub(crate) struct Intent {
     /// The target of a command that waits for confirmation by a second Enter: the private room to leave for good,
     /// the person whose messages to delete, or the text that an edit would overwrite.
     pub to_confirm: Option<String>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct ClickedCell {
+    pub cell: Position,
+    pub at: Ts,
+    pub target: MovingTarget<ClickTarget>,
+}
+
+/// What a click on a cell would act on.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum ClickTarget {
+    /// The click would only open, select or close something.
+    Harmless,
+    Reaction(MessageId, String),
+    /// A button of `/admin`, by the number of its screen and its label.
+    AdminButton(usize, String),
 }
 
 /// The messages that commands meant when the user typed the slash.

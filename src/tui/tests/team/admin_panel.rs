@@ -81,3 +81,17 @@ fn a_rejected_form_gets_the_present_values_and_keeps_the_typed_ones() {
         json!({"action": "rotate_group", "people": "ann ivo", "wait": "9m", "form": "bob 9m"});
     assert_eq!(alice.request("admin_change").unwrap()["change"], sent);
 }
+
+#[test]
+fn the_second_half_of_a_double_click_does_not_press_the_button_that_has_appeared() {
+    let (column, row_of_stop) = with_details().cell_of("Stop");
+    let mut alice = with_shifts();
+    alice.click(column, row_of_stop);
+    alice.press(KeyCode::Enter);
+    alice.answer("admin_item", row("ann", "5m"));
+    alice.click(column, row_of_stop);
+    assert_eq!(alice.request("admin_change"), None);
+    alice.wait(1);
+    alice.click(column, row_of_stop);
+    assert!(alice.request("admin_change").is_some());
+}

@@ -169,3 +169,34 @@ fn a_key_ignores_a_press_just_after_its_target_has_changed() {
         assert_eq!(acknowledged, case.acknowledged, "{case:?}");
     }
 }
+
+#[test]
+fn a_second_click_ignores_the_reaction_that_has_moved_under_the_mouse() {
+    let reactions = json!({"👀": ["alice"], "👍": ["bob"]});
+    let mut alice = in_lobby(vec![Message {
+        reactions: serde_json::from_value(reactions).unwrap(),
+        ..message(1, "bob", "deploy?")
+    }]);
+    let (column, row) = alice.cell_of("👀");
+    let start = alice.state.now;
+    let mut reacted = Vec::new();
+    for at in [0, 150, cases().settle_ms - 1, cases().settle_ms] {
+        alice.handle_event(TuiEvent::Tick(start + Duration::from_millis(at)));
+        alice.click(column, row);
+        reacted.push(json!(alice.sent_writes())[0]["emoji"].clone());
+    }
+    assert_eq!(json!(reacted), json!(["👀", null, null, "👍"]));
+}
+
+#[test]
+fn a_page_stays_in_sight_in_dialogs_and_can_be_acknowledged_there() {
+    for command in ["/search", "/help", "/pins", "/threads"] {
+        let mut alice = with_oncall_group(Vec::new()).holding(&["acknowledge"]);
+        alice.submit(command);
+        alice.hear(page("DiskFull", "open"));
+        alice.sees("URGENT DiskFull");
+        alice.alt(KeyCode::Char('y'));
+        assert!(alice.request("acknowledge").is_some(), "{command}");
+        assert!(alice.state.has_dialog(), "{command}");
+    }
+}

@@ -220,6 +220,7 @@ fn every_list_is_loaded_again_after_erasing_a_gap_or_a_new_connection() {
         |alice| {
             alice.offline();
             alice.online("n1");
+            alice.rejoin_lobby(Default::default());
         },
     ];
     for list in LISTS {
@@ -238,6 +239,19 @@ fn an_answer_that_a_deletion_has_overtaken_is_requested_again() {
         let mut alice = list.asked_for();
         alice.hear(deletion());
         alice.answer(list.request(), list.answer(&[listed(WORD)]));
+        list.serve(&mut alice, &[]);
+        assert!(!list.shows(&alice, WORD), "{list:?}");
+    }
+}
+
+#[test]
+fn a_list_that_a_busy_node_has_not_sent_again_is_requested_later() {
+    for list in LISTS {
+        let mut alice = list.opened();
+        alice.hear(json!({"type": "history_changed"}));
+        alice.refuse(list.request(), "rate_limited", "busy");
+        assert!(list.shows(&alice, WORD), "{list:?}");
+        alice.wait(6);
         list.serve(&mut alice, &[]);
         assert!(!list.shows(&alice, WORD), "{list:?}");
     }

@@ -21,6 +21,7 @@ fn member_with(fields: Value) -> TestClient {
 fn settings(fields: Value) -> Value {
     let mut frame = json!({
         "type": "notify", "words": [], "ignore": [], "stored": true, "levels": {}, "kinds": ["web", "ntfy"], "targets": [],
+        "zone": "UTC",
     });
     frame
         .as_object_mut()
@@ -190,4 +191,24 @@ fn a_level_that_was_set_before_the_first_session_goes_to_the_node() {
         (&sent["room"], &sent["level"]),
         (&json!("lobby"), &json!("all"))
     );
+}
+
+#[test]
+fn the_machine_gives_its_time_zone_only_to_an_account_without_one() {
+    for (stored, is_over_ssh, sent) in [
+        (None, false, Some("UTC")),
+        (Some("Asia/Tokyo"), false, None),
+        (None, true, None),
+    ] {
+        let mut alice = in_lobby(Vec::new()).holding(&["notify"]);
+        alice.state.connection.is_secure = true;
+        alice.state.me.as_mut().unwrap().member = true;
+        alice.state.ssh.is_in_use = is_over_ssh;
+        crate::notifications::settings::request(&mut alice.state);
+        alice.exchange(Vec::new());
+        let settings = json!({"type": "notify", "words": [], "ignore": [], "stored": true, "levels": {}, "kinds": [], "targets": []});
+        alice.answer("notify", with(settings, "zone", json!(stored)));
+        let zone = alice.request("notify").map(|change| change["zone"].clone());
+        assert_eq!(zone, sent.map(Value::from), "{stored:?}");
+    }
 }

@@ -89,7 +89,7 @@ fn a_member_hands_the_keywords_of_the_device_to_the_node_once() {
 
     alice.answer(
         "notify",
-        json!({"type": "notify", "words": [], "ignore": [], "stored": false}),
+        json!({"type": "notify", "words": [], "ignore": [], "stored": false, "zone": "UTC"}),
     );
     let refusal = json!({"type": "error", "code": "unavailable", "message": "not now"});
     assert_eq!(alice.answer("notify", refusal)["words"], json!(["oncall"]));

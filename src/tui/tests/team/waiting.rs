@@ -19,7 +19,10 @@ const CASES: [(&[&str], &str); 10] = [
         &["/thread", "/also done"],
         "… sending … not in the room yet",
     ),
-    (&["/remind 1h tea"], "… sending … no reminder yet"),
+    (
+        &["/remind 1h tea", "/msg alice"],
+        "… sending … no reminder yet",
+    ),
 ];
 
 const KINDS: usize = 8;
