@@ -54,6 +54,9 @@ const FACTS: &[(&str, Fate)] = &[
     ("MessageDeleted", NotShown),
     ("Urgent", LeftOut("was urgent")),
     ("UrgentResolved", LeftOut("was urgent")),
+    ("UrgentDeferred", LeftOut("was urgent")),
+    ("UrgentReached", LeftOut("was urgent")),
+    ("UrgentUndelivered", LeftOut("was urgent")),
 ];
 
 /// Returns the names of a type's fields or variants whose definition has the word `naming`.

@@ -21,6 +21,7 @@ const TUI: &str = "text layout input model tty rows conversation reading rooms t
 const UPWARD_USES: &[(&str, &str, &str)] = &[
     ("rooms/notices.rs", "notifications", "settings name rooms, so a rename sends them again"),
     ("rooms/private_rooms.rs", "people", "an external member's rooms belong to their account"),
+    ("threads/replies.rs", "paging", "a page's thread shows its timeline"),
     ("unread/messages.rs", "notifications", "muted rooms are left out"),
     ("people/erasing.rs", "sign_in", "erasing ends all ways in"),
     ("people/erasing.rs", "paging", "a page keeps its acknowledgement"),

@@ -38,7 +38,10 @@ impl Translator {
     }
 
     pub(super) fn acknowledge(&mut self, words: &str) -> Result<(), Refusal> {
-        match self.printed_urgent.acknowledge(words) {
+        match self
+            .printed_urgent
+            .acknowledge(words, |uid| self.is_me(uid))
+        {
             Ok(requests) => {
                 for request in requests {
                     self.ask_and_show(request, "");

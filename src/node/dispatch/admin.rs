@@ -3,9 +3,9 @@
 use chat_protocol::admin::{
     Action, ChangeReport, FormValue, FormValues, ListName, RowDetails, Table,
 };
-use chat_protocol::{Refusal, UserName, request};
+use chat_protocol::{ErrorCode, Refusal, UserName, request};
 
-use crate::features::paging::{expectations, rotations, shifts};
+use crate::features::paging::{expectations, page_actions, page_list, pausing, rotations, shifts};
 use crate::features::{apps, audit, groups, people, retention, rooms, sign_in, status, team};
 use crate::handler::admin::{
     Admin, Attempt, Outcome, Query, ShownForm, Stop, describe_forms, invalid, parse_room,
@@ -39,7 +39,7 @@ impl Admin<'_> {
             is_confirmed &= values == sent;
         }
         let action = values.parse()?;
-        if !matches!(action, Action::Cover { .. } | Action::Uncover { .. }) {
+        if !is_for_people_on_call(&action) {
             self.reject_external()?;
         }
         match action {
@@ -57,6 +57,12 @@ impl Admin<'_> {
             Action::Cover { .. } | Action::Uncover { .. } => {
                 self.actor.require_password("cover a shift")?
             }
+            Action::PauseApp { .. } => self.actor.require_password("pause an app")?,
+            // Each checks the page.
+            Action::AcknowledgePage { .. }
+            | Action::SnoozePage { .. }
+            | Action::HandOverPage { .. }
+            | Action::ResolvePage { .. } => {}
             _ => self.require_administrator()?,
         }
         if values
@@ -110,6 +116,20 @@ impl Admin<'_> {
     }
 }
 
+/// External members can be on call too.
+fn is_for_people_on_call(action: &Action) -> bool {
+    matches!(
+        action,
+        Action::Cover { .. }
+            | Action::Uncover { .. }
+            | Action::AcknowledgePage { .. }
+            | Action::SnoozePage { .. }
+            | Action::HandOverPage { .. }
+            | Action::ResolvePage { .. }
+            | Action::PauseApp { .. }
+    )
+}
+
 #[rustfmt::skip]
 async fn run(attempt: &Attempt<'_>, action: Action) -> Outcome {
     match action {
@@ -146,11 +166,17 @@ async fn run(attempt: &Attempt<'_>, action: Action) -> Outcome {
         Action::Cover { name, person, from, until, zone } => rotations::covers::add(attempt, &name, &person, &from, &until, &zone).await,
         Action::Uncover { name, number } => rotations::covers::remove(attempt, &name, &number).await,
 
+        Action::AcknowledgePage { id } => page_actions::acknowledge(attempt, &id).await,
+        Action::SnoozePage { id, until } => page_actions::snooze(attempt, &id, &until).await,
+        Action::HandOverPage { id, person } => page_actions::hand_over(attempt, &id, &person).await,
+        Action::ResolvePage { id } => page_actions::resolve(attempt, &id).await,
+
         Action::CreateApp { name, rooms, kind } => apps::admin::create(attempt, UserName::parse(name.trim()).map_err(attempt.in_field("name"))?, &rooms, kind).await,
         Action::ReplaceToken { name } => apps::admin::replace(attempt, UserName::parse(&name)?).await,
         Action::ChangeAppRooms { name, add, remove } => apps::admin::change_rooms(attempt, UserName::parse(&name)?, &add, &remove).await,
         Action::RevokeApp { name } => apps::admin::revoke(attempt, &UserName::parse(&name)?).await,
         Action::ExpectHeartbeat { name, every, urgent } => expectations::expect(attempt, &UserName::parse(&name)?, &every, &urgent).await,
+        Action::PauseApp { name, until, from, matching } => pausing::pause(attempt, &name, &until, &from, &matching).await,
 
         Action::SetTeamName { name } => team::admin::set_name(attempt, name).await,
         Action::SetTeamRooms { rooms } => team::admin::set_rooms(attempt, &rooms).await,
@@ -166,6 +192,15 @@ impl Admin<'_> {
     async fn list(&self, asked: request::AdminList) -> Result<Table, Refusal> {
         let list = asked.list;
         let query = Query::new(asked)?;
+        let is_app = |uid| self.shared.accounts.read(|accounts| accounts.is_app(uid));
+        if self.actor.uid().is_some_and(is_app)
+            && !matches!(list, ListName::Shifts | ListName::Pages)
+        {
+            return Err(Refusal::new(
+                ErrorCode::Forbidden,
+                "an app can list only pages and shifts",
+            ));
+        }
         match list {
             // A member sees these rooms in every client.
             ListName::Rooms => {
@@ -180,6 +215,7 @@ impl Admin<'_> {
             ListName::Rooms => rooms::admin::list(self, &query).await,
             ListName::Groups => groups::admin::list(self, &query),
             ListName::Shifts => shifts::list(self, query),
+            ListName::Pages => page_list::list(self, query).await,
             ListName::Apps => apps::admin::list(self, query).await,
             ListName::AuditLog => audit::admin::list(self, query),
             ListName::Settings => team::admin::settings(self, &query),
@@ -206,6 +242,7 @@ impl Admin<'_> {
             ListName::Rooms => rooms::admin::item(self, id).await,
             ListName::Groups => groups::admin::item(self, id),
             ListName::Shifts => shifts::item(self, id),
+            ListName::Pages => page_list::item(self, id).await,
             ListName::Apps => apps::admin::item(self, id).await,
             ListName::Settings => team::admin::setting(self, id),
             ListName::AuditLog | ListName::Status => {
@@ -214,14 +251,15 @@ impl Admin<'_> {
         }
     }
 
-    /// Members see their own apps, and moderators the audit log of their private room. Those two lists check that.
+    /// Members see their own apps, and moderators the audit log of their private room. Those two lists check that,
+    /// and the list of pages checks each room.
     fn check_may_read(&self, list: ListName) -> Result<(), Refusal> {
-        if list != ListName::Shifts {
+        if !matches!(list, ListName::Shifts | ListName::Pages) {
             self.reject_external()?;
         }
         match list {
             ListName::Apps => self.actor.require_password("have apps"),
-            ListName::AuditLog => Ok(()),
+            ListName::AuditLog | ListName::Pages => Ok(()),
             ListName::Shifts => self.actor.require_password("see who is on call"),
             _ => self.require_administrator(),
         }

@@ -3,6 +3,7 @@
 mod bookkeeping;
 mod forms;
 mod grown_chat;
+mod incidents;
 mod old_pages;
 mod page_lists;
 mod replies;

@@ -29,6 +29,20 @@ impl Shared {
         }
         Ok(())
     }
+
+    /// For a feature that older nodes would disturb, but whose data they can keep. Nothing is stored, so the operator
+    /// can still go back.
+    pub(crate) async fn check_upgraded(
+        &self,
+        needed: Version,
+        feature: &str,
+    ) -> Result<(), Refusal> {
+        // Fresh reports may take seconds if a machine is down.
+        if older_members(self, needed).is_empty() {
+            return Ok(());
+        }
+        check_versions(self, needed, feature).await
+    }
 }
 
 /// Makes nodes of version 0.7.0 enforce the floor too. A chat without facts does without that, because its first
@@ -43,10 +57,7 @@ pub(crate) async fn record_floor(shared: &Shared) {
 
 async fn check_versions(shared: &Shared, needed: Version, feature: &str) -> Result<(), Refusal> {
     health_reports::fresh_health(shared).await;
-    let members = lock(&shared.health.record).roster.members(shared.now());
-    let members = members.into_iter().map(|(member, _)| member);
-    let old = members.filter(|member| Version::of_server(&member.server) < needed);
-    let old = Vec::from_iter(old.map(describe));
+    let old = older_members(shared, needed);
     if old.is_empty() {
         return Ok(());
     }
@@ -55,6 +66,13 @@ async fn check_versions(shared: &Shared, needed: Version, feature: &str) -> Resu
         old.join(", ")
     );
     Err(Refusal::new(ErrorCode::Unavailable, message))
+}
+
+fn older_members(shared: &Shared, needed: Version) -> Vec<String> {
+    let members = lock(&shared.health.record).roster.members(shared.now());
+    let members = members.into_iter().map(|(member, _)| member);
+    let old = members.filter(|member| Version::of_server(&member.server) < needed);
+    old.map(describe).collect()
 }
 
 fn describe(member: Member) -> String {

@@ -57,12 +57,19 @@ pub enum Action {
     },
     Uncover { name: String, number: String },
 
+    AcknowledgePage { id: String },
+    SnoozePage { id: String, until: String },
+    HandOverPage { id: String, person: String },
+    ResolvePage { id: String },
+
     CreateApp { name: String, rooms: Vec<String>, kind: AppKind },
     ReplaceToken { name: String },
     ChangeAppRooms { name: String, #[serde(default)] add: Vec<String>, #[serde(default)] remove: Vec<String> },
     RevokeApp { name: String },
     /// `every` is a duration or `off`. `urgent` has names of groups and people, separated by commas.
     ExpectHeartbeat { name: String, every: String, #[serde(default)] urgent: String },
+    /// `until` is a length, a time or `off`. With `off`, `matching` chooses the pause to end; without it, all end.
+    PauseApp { name: String, until: String, #[serde(default)] from: String, #[serde(default)] matching: String },
 
     SetTeamName { name: String },
     SetTeamRooms { rooms: Vec<String> },

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Form, FormField};
-use crate::Ts;
+use crate::{MessageId, Ts};
 
 /// The most rows on one page.
 pub const ROWS_MAX: u32 = 2_000;
@@ -22,6 +22,8 @@ pub enum ListName {
     Status,
     /// The on-call shifts. All members may read this list, and external ones their own rotations.
     Shifts,
+    /// The pages that the user can read: all unresolved ones, and those since the filter's `since:`, or of the last week.
+    Pages,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -79,6 +81,9 @@ pub struct RowDetails {
     pub title: String,
     pub details: Vec<Detail>,
     pub actions: Vec<Form>,
+    /// The row stands for this message, whose thread a client offers to open.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub thread: Option<MessageId>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -110,7 +115,7 @@ impl Table {
         RowDetails {
             title: title.into(),
             details: details.collect(),
-            actions: Vec::new(),
+            ..RowDetails::default()
         }
     }
 }

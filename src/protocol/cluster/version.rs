@@ -19,6 +19,9 @@ pub const FLOOR: Requirement = Requirement {
 /// The first version whose new chats become invite-only when others can reach them.
 pub const WITH_INVITE_ONLY_DEFAULT: Version = Version(0, 8, 0);
 
+/// The first version whose nodes keep a snoozed or paused page silent.
+pub const WITH_SNOOZING: Version = Version(0, 8, 0);
+
 /// The newest data format that this version reads.
 pub const NEWEST_FORMAT: u8 = FLOOR.format;
 

@@ -5,7 +5,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::imports::{ImportedProfile, ImportedRoom, UndoneImport};
-use super::on_call::{Expectation, PageCause, ScheduleChange};
+use super::on_call::{Deferral, Expectation, PageCause, Pause, ScheduleChange};
 use super::targets::{PushKey, Target, TargetId};
 use super::{
     ExternalTerms, Forward, Ignored, ImportedPerson, PasswordHash, Rank, RoomRole, SignedOn,
@@ -347,6 +347,7 @@ pub enum Change {
         app: Uid,
         expectation: Option<Expectation>,
     },
+    AppPaused(Box<Pause>),
     /// The message notifies these people again and again.
     Urgent {
         id: MessageId,
@@ -360,6 +361,28 @@ pub enum Change {
     },
     UrgentResolved {
         id: MessageId,
+        /// Absent unless a person has resolved it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        by: Option<Uid>,
+    },
+    UrgentDeferred {
+        id: MessageId,
+        deferral: Box<Deferral>,
+    },
+    /// The page has begun to ring for further people. Only its timeline depends on this.
+    UrgentReached {
+        id: MessageId,
+        at: Ts,
+        people: Vec<Uid>,
+        /// The reason is that nobody has answered, and not that a shift has begun or a snooze has ended.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        escalated: bool,
+    },
+    /// None of the person's devices has accepted the page. Only its timeline depends on this.
+    UrgentUndelivered {
+        id: MessageId,
+        at: Ts,
+        uid: Uid,
     },
 
     // The team.

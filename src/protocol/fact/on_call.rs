@@ -1,4 +1,4 @@
-//! The changes to on-call schedules and heartbeats. Each has the node's time as `at`, because the time of its fact may be
+//! The changes to on-call schedules, heartbeats and pages. Each has the node's time as `at`, because the time of its fact may be
 //! later, after a clock has been ahead.
 
 use serde::{Deserialize, Serialize};
@@ -111,6 +111,53 @@ pub struct PageCause {
     /// The group of the alerts that it is about, as in [`AlertGroup::key`](crate::register::alerts::AlertGroup::key).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub alerts: Option<crate::requests::AlertKey>,
+    /// The people whom it names beside its groups.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub named: Vec<Uid>,
+    /// It has begun during its app's pause with this [`Pause::created`], and first rings when that pause ends.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub pause: Option<Ts>,
+}
+
+/// A snooze or a handover. The page is silent until `until`, and then rings for `to`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Deferral {
+    pub by: Uid,
+    /// Acknowledgements up to this time no longer count.
+    pub at: Ts,
+    pub to: Uid,
+    pub until: Ts,
+    /// The acknowledgement that it has replaced, for the page's timeline.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub replaced: Option<Acknowledgement>,
+}
+
+impl Deferral {
+    pub fn is_handover(&self) -> bool {
+        self.by != self.to
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Acknowledgement {
+    pub by: Uid,
+    pub at: Ts,
+}
+
+/// A maintenance window. The app's pages that begin in it first ring at its end.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Pause {
+    pub app: Uid,
+    /// Identifies it among the app's pauses. A later change with the same time extends or ends it.
+    pub created: Ts,
+    /// `None` for a shell on the node's machine.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub by: Option<Uid>,
+    pub from: Ts,
+    pub until: Ts,
+    /// The words that an alert must have. Without any, it covers all alerts, and the heartbeat.
+    #[serde(skip_serializing_if = "String::is_empty", default)]
+    pub matching: String,
 }
 
 /// The app has sent no heartbeat since `last`.

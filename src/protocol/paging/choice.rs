@@ -19,6 +19,8 @@ const SHORT_WORD_CHARS_MAX: usize = 2;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PageCommand {
     Acknowledge,
+    /// A snooze or a handover, which an acknowledged page can have too.
+    Defer,
     Resolve,
 }
 
@@ -41,8 +43,8 @@ enum Reason<'a> {
 impl PageCommand {
     fn applies_to(self, page: &UrgentMessage) -> bool {
         match self {
-            PageCommand::Acknowledge => page.state.waits(),
-            PageCommand::Resolve => page.state != Urgency::Resolved,
+            PageCommand::Acknowledge => page.state.waits() || page.rings_at.is_some(),
+            PageCommand::Defer | PageCommand::Resolve => page.state != Urgency::Resolved,
         }
     }
 }
@@ -57,6 +59,16 @@ pub fn own_unresolved(
         page.state != Urgency::Resolved && (is_taken || is_me(&page.id.uid()))
     };
     known.iter().filter(is_own).collect()
+}
+
+/// Returns the unresolved pages that the user has acknowledged or snoozed. A snooze or a handover means one of these if
+/// no page waits for the user.
+pub fn taken_by(known: &[UrgentMessage], is_me: impl Fn(&Uid) -> bool) -> Vec<&UrgentMessage> {
+    let is_taken = |page: &&UrgentMessage| {
+        let mut taker = page.acknowledged_by.iter();
+        page.state == Urgency::Acknowledged && taker.any(|person| is_me(&person.uid))
+    };
+    known.iter().filter(is_taken).collect()
 }
 
 /// Returns the lines of `/pages`: the unresolved pages that have the words, first those that wait, and each the oldest first.
@@ -107,11 +119,16 @@ pub fn choose_page<'a>(
     known: &'a [UrgentMessage],
 ) -> Result<&'a UrgentMessage, NoChoice<'a>> {
     find_page(command, words, own, known).or_else(|refusal| match (&refusal.reason, own) {
-        (Reason::NoneFits, [only]) if id_in(words).is_none() && !has_deleted_rival(only, known) => {
+        (Reason::NoneFits, [only]) if is_remark(words) && !has_deleted_rival(only, known) => {
             Ok(*only)
         }
         _ => Err(refusal),
     })
+}
+
+/// A number alone is rather meant as the minutes of a snooze.
+fn is_remark(words: &str) -> bool {
+    id_in(words).is_none() && words.trim().parse::<u32>().is_err()
 }
 
 /// A deleted page has lost its words, so any words may mean it.
@@ -210,6 +227,11 @@ fn is_named(page: &UrgentMessage, words: &[Vec<char>]) -> bool {
         .next()
         .unwrap_or_default();
     words.iter().any(|word| is_same(word, &name))
+}
+
+/// Returns whether the text has each of the typed words, by the rule of `/ack`. Punctuation alone is no word.
+pub fn contains_words(text: &str, typed: &str) -> bool {
+    has_words(text, &split_words(typed))
 }
 
 fn has_words(text: &str, words: &[Vec<char>]) -> bool {

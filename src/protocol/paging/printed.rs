@@ -2,10 +2,11 @@
 
 use std::collections::HashSet;
 
-use super::choice::{PageCommand, choose_page, list_pages, own_unresolved};
+use super::ack_words::{AckIntent, AckWords};
+use super::choice::{PageCommand, choose_page, list_pages, own_unresolved, taken_by};
 use crate::ClientFrame;
 use crate::requests::{Urgency, UrgentAlert, UrgentMessage};
-use crate::{MessageId, Uid, request};
+use crate::{MessageId, Uid};
 
 /// Maximum remembered messages that are resolved. Words can name them too.
 const RESOLVED_MAX: usize = 100;
@@ -59,24 +60,33 @@ impl PrintedUrgent {
         list_pages(words, &self.known).unwrap_or_else(str::to_owned)
     }
 
-    /// Returns the requests of `ack`: for the last printed message, for `all`, or for the one that the words mean.
+    /// Returns the requests of `ack`: for the last printed message, for `all`, or for the one that the words mean. A time
+    /// among the words snoozes, and a name hands over.
     ///
     /// # Errors
     /// The lines that tell the user why nothing has changed.
-    pub fn acknowledge(&self, words: &str) -> Result<Vec<ClientFrame>, String> {
+    pub fn acknowledge(
+        &self,
+        words: &str,
+        is_me: impl Fn(&Uid) -> bool,
+    ) -> Result<Vec<ClientFrame>, String> {
+        let AckWords { page, intent } = AckWords::parse(words)?;
         let mut waiting = self.waiting_for_user();
-        let chosen = match words.trim() {
+        let command = intent.command();
+        let chosen = match page.as_str() {
             all if all.eq_ignore_ascii_case("all") => waiting,
+            words if waiting.is_empty() && intent != AckIntent::Acknowledge => {
+                vec![self.choose(command, words, &taken_by(&self.known, is_me))?]
+            }
             "" => Vec::from_iter(waiting.pop()),
-            words => vec![self.choose(PageCommand::Acknowledge, words, &waiting)?],
+            words => vec![self.choose(command, words, &waiting)?],
         };
         if chosen.is_empty() {
             return Err("no page waits for you".to_owned());
         }
-        let requests = chosen.into_iter().map(|message| {
-            let id = Some(message.id.clone());
-            request::Acknowledge { id }.into()
-        });
+        let requests = chosen
+            .into_iter()
+            .map(|message| intent.request(message.id.clone(), None));
         Ok(requests.collect())
     }
 
@@ -125,6 +135,7 @@ impl PrintedUrgent {
 mod tests {
     use super::*;
     use crate::paging::choice::tests::page;
+    use crate::requests::NamedUser;
 
     fn for_user(nonce: &str, text: &str) -> UrgentMessage {
         UrgentMessage {
@@ -138,7 +149,29 @@ mod tests {
             ClientFrame::Acknowledge { id: Some(id) } => id.nonce().as_str().to_owned(),
             other => panic!("{other:?}"),
         };
-        Ok(printed.acknowledge(words)?.into_iter().map(nonce).collect())
+        let requests = printed.acknowledge(words, |_| false)?;
+        Ok(requests.into_iter().map(nonce).collect())
+    }
+
+    #[test]
+    fn ack_with_a_time_snoozes_the_waiting_page_or_else_the_one_that_the_user_has_taken() {
+        let mut printed = PrintedUrgent::default();
+        let snoozed =
+            |printed: &PrintedUrgent| match &printed.acknowledge("30m", |_| true).unwrap()[..] {
+                [ClientFrame::Snooze { id, until, .. }] => format!("{} {until}", id.nonce()),
+                other => panic!("{other:?}"),
+            };
+        let taken = UrgentMessage {
+            acknowledged_by: Some(NamedUser {
+                name: "ann".to_owned(),
+                uid: Uid::parse("uidann").unwrap(),
+            }),
+            ..page("cert", "CertExpiry", "acknowledged")
+        };
+        printed.update(&[taken], |_| true);
+        assert_eq!(snoozed(&printed), "cert 30m");
+        printed.update(&[for_user("down", "DatabaseDown")], |_| true);
+        assert_eq!(snoozed(&printed), "down 30m");
     }
 
     #[test]

@@ -180,6 +180,11 @@ pub enum Decision {
         every_s: Option<u32>,
         paged: Vec<String>,
     },
+    /// The times are text in UTC.
+    AppPaused {
+        from: String,
+        until: String,
+    },
     /// `version` is such as `version 0.7.0`.
     VersionRequired {
         version: String,
@@ -432,6 +437,12 @@ impl Decision {
             ),
             Decision::HeartbeatSet { every_s: None, .. } => {
                 format!("set {user} to need no heartbeat")
+            }
+            Decision::AppPaused { from, until } if from == until => {
+                format!("cancelled a pause of {user}")
+            }
+            Decision::AppPaused { from, until } => {
+                format!("set {user} to be paused from {from} until {until}")
             }
             _ => self.room_access_phrase(user),
         }

@@ -367,6 +367,9 @@ frames! {
         id: MessageId,
         messages: Vec<Message>,
         more: bool,
+        /// The events of the pages among `messages`, the oldest first.
+        #[serde(skip_serializing_if = "Option::is_none", default)]
+        timeline: Option<Vec<super::PageEvent>>,
     },
     "thread_state" ThreadState(super::ThreadState),
     "followed_threads" FollowedThreads {
@@ -569,13 +572,33 @@ pages! {
     Mentions [messages, unread] next Ts;
     FollowedThreads [threads] next Ts;
     Saved [entries] next Ts;
-    Thread [messages] more Ts;
     Found [messages] more Ts;
     Results [messages] more Ts;
     Pins [messages] more Ts;
     RoomFiles [messages] more Ts;
     AuditLog [entries] more Ts;
     Audit [entries] more Ts;
+}
+
+impl Page for Thread {
+    type Position = Ts;
+
+    fn next(&self) -> Option<Ts> {
+        pages!(@more self messages)
+    }
+
+    fn with_earlier(mut self, earlier: Option<Self>) -> Self {
+        if let Some(earlier) = earlier {
+            self.messages.splice(..0, earlier.messages);
+            for event in earlier.timeline.into_iter().flatten() {
+                self.timeline.get_or_insert_default().push(event);
+            }
+        }
+        if let Some(timeline) = &mut self.timeline {
+            timeline.sort_by_key(|event| event.at);
+        }
+        self
+    }
 }
 
 /// A message can be in several answers, of which the last one counts. The oldest message comes first.

@@ -1,5 +1,6 @@
 //! The frames about whom messages notify: followed threads, groups, mentions of nobody, and urgent messages.
 
+use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 
 use super::NamedUser;
@@ -102,6 +103,31 @@ pub struct UrgentMessage {
     /// Set if it is unresolved, and the user may resolve it.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub may_resolve: Option<bool>,
+    /// Set if it is unresolved, and the user may snooze it or hand it over.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub may_snooze: Option<bool>,
+    /// It is snoozed or paused, and rings at this time. Until then, its state is `acknowledged`.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub rings_at: Option<Ts>,
+    /// It has paged nobody yet, because the person with this name has paused its app.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub paused_by: Option<String>,
+    /// It is open because this person has handed it over.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub handed_over_by: Option<NamedUser>,
+}
+
+/// A row of a page's timeline. It is no message: it notifies nobody, and is never unread.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
+pub struct PageEvent {
+    pub page: MessageId,
+    pub at: Ts,
+    /// `paged`, `paused`, `escalated`, `undelivered`, `acknowledged`, `snoozed`, `handed_over` or `resolved`. Later
+    /// versions may add others.
+    pub kind: String,
+    /// Plain text such as `escalated to bo`.
+    pub text: String,
 }
 
 /// How a client alerts its user to an urgent message.
@@ -210,8 +236,20 @@ impl UrgentMessage {
 
     /// Returns the state in words, such as `acknowledged by ann`.
     pub fn state_text(&self) -> String {
+        if let Some(name) = &self.paused_by {
+            return format!("not paged: paused by {name}");
+        }
         match (self.state, &self.acknowledged_by) {
-            (Urgency::Open, _) => format!("waiting for {}", names(&self.people)),
+            (Urgency::Open, _) => {
+                let waiting = format!("waiting for {}", names(&self.people));
+                match &self.handed_over_by {
+                    Some(user) => format!("handed over by {}, {waiting}", user.name),
+                    None => waiting,
+                }
+            }
+            (Urgency::Acknowledged, Some(user)) if self.rings_at.is_some() => {
+                format!("snoozed by {}", user.name)
+            }
             (Urgency::Unanswered, _) => "nobody has acknowledged it".to_owned(),
             (Urgency::Acknowledged, Some(user)) => format!("acknowledged by {}", user.name),
             (Urgency::Acknowledged, None) => "acknowledged".to_owned(),
@@ -220,6 +258,16 @@ impl UrgentMessage {
             }
             (Urgency::Resolved, None) => "resolved".to_owned(),
         }
+    }
+
+    /// Like [`UrgentMessage::state_text`], with the end of a snooze or a pause: `snoozed by ann until 03:53`.
+    pub fn state_text_in(&self, zone: &TimeZone, now: Ts) -> String {
+        let Some(end) = self.rings_at else {
+            return self.state_text();
+        };
+        let is_today = end.format(zone, "%F") == now.format(zone, "%F");
+        let form = if is_today { "%H:%M" } else { "%a %H:%M" };
+        format!("{} until {}", self.state_text(), end.format(zone, form))
     }
 
     pub fn line(&self) -> String {

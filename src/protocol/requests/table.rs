@@ -263,6 +263,11 @@ requests! {
         -> UrgentMessages, paged by after => Person, NoShell, Plain, Other, NoRoom, Forward;
     /// Acknowledges an urgent message that names the user; without `id`, all that are open.
     "acknowledge" Acknowledge { id: Option<MessageId> } -> UrgentMessages => Person, NoShell, Plain, Page, NoRoom, Forward;
+    /// Takes a page until a time such as `30m` or `08:00`, when it rings again. Without `zone`, the user's stored one counts.
+    "snooze" Snooze { id: MessageId, until: String, zone: Option<ClientZone> }
+        -> UrgentMessages => Person, NoShell, Plain, Page, NoRoom, Forward;
+    /// Pages the person with this name for the same page. If they do not answer, it comes back to the user, and escalates.
+    "hand_over" HandOver { id: MessageId, to: String } -> UrgentMessages => Person, NoShell, Plain, Page, NoRoom, Forward;
     /// Finds those of these people and groups that would page nobody in the room.
     "unpageable" Unpageable { room: RoomRef, names: Vec<String> }
         -> Unpageable => AppSends, NoShell, Plain, Other, Joined(room), Forward;
@@ -405,7 +410,7 @@ requests! {
     /// Reads a page of one of the administration's lists. Each word of `filter` has to match.
     "admin_list" AdminList {
         list: ListName, filter: Option<String>, after: Option<String>, limit: Option<u32>, zone: Option<ClientZone>
-    } -> AdminTable, paged by after => Person, Shell, Plain, Other, NoRoom, Forward;
+    } -> AdminTable, paged by after => AppReads, Shell, Plain, Other, NoRoom, Forward;
     /// Asks for the details of a row, and for the changes that the user may make to it.
     "admin_item" AdminItem { list: ListName, id: String, zone: Option<ClientZone> }
         -> AdminDetails => Person, Shell, Plain, Other, NoRoom, Forward;

@@ -8,5 +8,7 @@ mod monitors;
 mod on_call;
 pub mod on_call_team;
 mod page_commands;
+mod pauses;
+mod snoozing;
 mod tail;
 pub mod urgent;

@@ -773,7 +773,7 @@ room: number,
  */
 history: number, };
 
-export type ListName = "people" | "invitations" | "rooms" | "groups" | "apps" | "audit_log" | "settings" | "status" | "shifts";
+export type ListName = "people" | "invitations" | "rooms" | "groups" | "apps" | "audit_log" | "settings" | "status" | "shifts" | "pages";
 
 /**
  * A node's load at one moment. The fields are those of [`NodeFigures`].
@@ -1102,6 +1102,20 @@ export type OtherSide = { uid: Uid,
  * Whether the user is online.
  */
 here: boolean, };
+
+/**
+ * A row of a page's timeline. It is no message: it notifies nobody, and is never unread.
+ */
+export type PageEvent = { page: MessageId, at: Ts, 
+/**
+ * `paged`, `paused`, `escalated`, `undelivered`, `acknowledged`, `snoozed`, `handed_over` or `resolved`. Later
+ * versions may add others.
+ */
+kind: string, 
+/**
+ * Plain text such as `escalated to bo`.
+ */
+text: string, };
 
 /**
  * A password. `Debug` hides the text, so that no log contains it.
@@ -1457,7 +1471,11 @@ id?: string, cells: Array<Cell>, };
 /**
  * One row with all its details, and the changes that the user may make to it.
  */
-export type RowDetails = { title: string, details: Array<Detail>, actions: Array<Form>, };
+export type RowDetails = { title: string, details: Array<Detail>, actions: Array<Form>, 
+/**
+ * The row stands for this message, whose thread a client offers to open.
+ */
+thread?: MessageId, };
 
 export type SavedMark = { id: MessageId, saved_at: Ts, };
 
@@ -1694,7 +1712,11 @@ broadcasts?: Array<MessageId>, } | { "type": "reply_broadcast", room: string, id
 /**
  * The first message of the thread.
  */
-id: MessageId, messages: Array<Message>, more: boolean, } | { "type": "thread_state" } & ThreadState | { "type": "followed_threads", threads: Array<ThreadState>, 
+id: MessageId, messages: Array<Message>, more: boolean, 
+/**
+ * The events of the pages among `messages`, the oldest first.
+ */
+timeline?: Array<PageEvent>, } | { "type": "thread_state" } & ThreadState | { "type": "followed_threads", threads: Array<ThreadState>, 
 /**
  * The `before` of the next page; absent on the last page.
  */
@@ -2143,7 +2165,23 @@ may_acknowledge?: boolean,
 /**
  * Set if it is unresolved, and the user may resolve it.
  */
-may_resolve?: boolean, };
+may_resolve?: boolean, 
+/**
+ * Set if it is unresolved, and the user may snooze it or hand it over.
+ */
+may_snooze?: boolean, 
+/**
+ * It is snoozed or paused, and rings at this time. Until then, its state is `acknowledged`.
+ */
+rings_at?: Ts, 
+/**
+ * It has paged nobody yet, because the person with this name has paused its app.
+ */
+paused_by?: string, 
+/**
+ * It is open because this person has handed it over.
+ */
+handed_over_by?: NamedUser, };
 
 /**
  * A user in a list.
@@ -2310,6 +2348,8 @@ export type ClientFrame =
   | { "type": "unreached", id: MessageId }
   | { "type": "urgent_messages", after?: string, resolved?: boolean }
   | { "type": "acknowledge", id?: MessageId }
+  | { "type": "snooze", id: MessageId, until: string, zone?: ClientZone }
+  | { "type": "hand_over", id: MessageId, to: string }
   | { "type": "unpageable", room: RoomRef, names: Array<string> }
   | { "type": "report_alerts", room: RoomRef, offset: number, length: number, json: string }
   | { "type": "open_alerts", room: RoomRef, group: AlertKey }
@@ -2420,6 +2460,7 @@ export type AnswerTypes = {
   forget: "ok";
   former_user: "ok";
   groups: "groups";
+  hand_over: "urgent_messages";
   health: "health";
   history: "history";
   invite_external: "external_invitation";
@@ -2483,6 +2524,7 @@ export type AnswerTypes = {
   set_picture: "directory";
   set_team: "team";
   sign_out: "ok";
+  snooze: "urgent_messages";
   stats: "stats";
   sync_nodes: "done";
   team: "team";
@@ -2536,11 +2578,12 @@ const isTestResult = check.objectOf({ id: check.text, ok: check.boolean, answer:
 const isTrial = check.objectOf({ command: check.text, node: check.text });
 const isPerson = check.objectOf({ name: check.text, uid: check.text, presence: check.text, guest: check.optional(check.boolean), external: check.optional(check.boolean), full_name: check.optional(check.text), status: check.optional(check.text), status_until: check.optional(check.number), dnd_until: check.optional(check.number), picture: check.optional(check.number) });
 const isThreadSummary = check.objectOf({ id: check.text, replies: check.number, people: check.arrayOf(isNamedUser), last: check.number });
+const isPageEvent = check.objectOf({ page: check.text, at: check.number, kind: check.text, text: check.text });
 const isReplyExcerpt = check.objectOf({ id: check.text, from: check.text, text: check.text });
 const isThreadState = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, replies: check.number, last: check.number, following: check.boolean, unread: check.number, first_unread: check.optional(check.text), newest_reply: check.optional(isReplyExcerpt) });
 const isGroup = check.objectOf({ name: check.text, members: check.arrayOf(isNamedUser), rotates: check.optional(check.boolean) });
 const isUncalledWord = check.objectOf({ word: check.text, likely: check.optional(check.text), text: check.text });
-const isUrgentMessage = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, headline: check.optional(check.text), people: check.arrayOf(isNamedUser), since: check.number, state: check.text, round: check.number, acknowledged_by: check.optional(isNamedUser), alert: check.optional(check.text), may_acknowledge: check.optional(check.boolean), may_resolve: check.optional(check.boolean) });
+const isUrgentMessage = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, headline: check.optional(check.text), people: check.arrayOf(isNamedUser), since: check.number, state: check.text, round: check.number, acknowledged_by: check.optional(isNamedUser), alert: check.optional(check.text), may_acknowledge: check.optional(check.boolean), may_resolve: check.optional(check.boolean), may_snooze: check.optional(check.boolean), rings_at: check.optional(check.number), paused_by: check.optional(check.text), handed_over_by: check.optional(isNamedUser) });
 const isStoredReport = check.objectOf({ waiting: check.optional(check.text), unpageable: check.arrayOf(check.text) });
 const isFiring = check.objectOf({ labels: check.text, start: check.number, sender: check.number });
 const isAlertMessage = check.objectOf({ nonce: check.text, alerts: check.arrayOf(isFiring), urgency: check.optional(check.text), age_s: check.optional(check.number), unchanged_s: check.optional(check.number) });
@@ -2651,7 +2694,7 @@ export const FRAME_CHECKS = {
   conversation: check.objectOf({ room: check.text, people: check.arrayOf(isNamedUser), re: check.optional(isRe) }),
   threads: check.objectOf({ room: check.text, threads: check.arrayOf(isThreadSummary), roots: check.recordOf(check.text), broadcasts: check.optional(check.arrayOf(check.text)), re: check.optional(isRe) }),
   reply_broadcast: check.objectOf({ room: check.text, id: check.text, re: check.optional(isRe) }),
-  thread: check.objectOf({ room: check.text, id: check.text, messages: check.arrayOf(isMessage), more: check.boolean, re: check.optional(isRe) }),
+  thread: check.objectOf({ room: check.text, id: check.text, messages: check.arrayOf(isMessage), more: check.boolean, timeline: check.optional(check.arrayOf(isPageEvent)), re: check.optional(isRe) }),
   thread_state: check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, replies: check.number, last: check.number, following: check.boolean, unread: check.number, first_unread: check.optional(check.text), newest_reply: check.optional(isReplyExcerpt), re: check.optional(isRe) }),
   followed_threads: check.objectOf({ threads: check.arrayOf(isThreadState), next: check.optional(check.number), re: check.optional(isRe) }),
   thread_called: check.objectOf({ thread: check.text, message: isMessage, state: check.optional(isThreadState), re: check.optional(isRe) }),
@@ -2676,7 +2719,7 @@ export const FRAME_CHECKS = {
   alarm_counts: check.objectOf({ node: check.text, alarms: check.arrayOf(isAlarmCount), own: check.arrayOf(check.text), re: check.optional(isRe) }),
   audit_log: check.objectOf({ entries: check.arrayOf(isAuditRecord), more: check.boolean, re: check.optional(isRe) }),
   admin_table: check.objectOf({ columns: check.arrayOf(isColumn), rows: check.arrayOf(isRow), filters: check.arrayOf(isFormField), actions: check.arrayOf(isForm), notes: check.arrayOf(check.text), next: check.optional(check.text), re: check.optional(isRe) }),
-  admin_details: check.objectOf({ title: check.text, details: check.arrayOf(isDetail), actions: check.arrayOf(isForm), re: check.optional(isRe) }),
+  admin_details: check.objectOf({ title: check.text, details: check.arrayOf(isDetail), actions: check.arrayOf(isForm), thread: check.optional(check.text), re: check.optional(isRe) }),
   admin_report: check.objectOf({ lines: check.arrayOf(check.text), question: check.optional(isQuestion), credentials: check.arrayOf(isCredential), actions: check.arrayOf(isForm), re: check.optional(isRe) }),
   banned: check.objectOf({ user: check.text, open: check.boolean, invitations: isEndedInvitations, apps: check.arrayOf(check.text), stopped_apps: check.arrayOf(check.text), emptied_groups: check.optional(check.arrayOf(check.text)), rotations: check.optional(check.arrayOf(check.text)), nodes: check.arrayOf(isUnconfirmedNode), re: check.optional(isRe) }),
   ways_in: check.objectOf({ ways: check.arrayOf(isWayIn), next: check.optional(check.text), re: check.optional(isRe) }),

@@ -1,7 +1,7 @@
 //! Monitoring can raise and resolve thousands of urgent messages a year. Their facts stay on the disk, and the node reads
 //! them again only for a peer that lacks them, or when a sender repeats a request.
 
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use std::fmt;
 use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
@@ -109,6 +109,42 @@ impl AccountStore {
         }
     }
 
+    /// Returns the unresolved urgent messages, and all that have begun at this time or later, in no order. It reads the
+    /// facts of that time only.
+    pub(crate) fn urgent_since(
+        &self,
+        reader: &Reader,
+        time: Ts,
+    ) -> Result<Vec<Urgent>, StoreError> {
+        // Both come from one moment, or a message that is being unloaded could be missing.
+        let (mut pages, stubs) = {
+            let facts = lock(&self.facts);
+            let all = facts.all();
+            let recent = &all[all.partition_point(|fact| fact.ts < time)..];
+            let stubs = recent.iter().filter(|fact| is_stub(fact)).cloned();
+            (
+                facts.accounts().urgent.unresolved_or_since(time),
+                Vec::from_iter(stubs),
+            )
+        };
+        let unloaded = reload(reader, stubs)?;
+        let mut changes = HashMap::<_, Vec<_>>::new();
+        for fact in &unloaded {
+            if let Some((id, _)) = urgent_change(fact) {
+                changes
+                    .entry(id)
+                    .or_default()
+                    .push((fact.ts, &fact.changes[0]));
+            }
+        }
+        // A message that has begun earlier lacks its first fact here.
+        let reloaded = changes
+            .into_iter()
+            .filter_map(|(id, changes)| Urgent::new(id, changes.into_iter()));
+        pages.extend(reloaded.filter(|page| page.since >= time));
+        Ok(pages)
+    }
+
     /// Returns whether [`AccountStore::missing_from`] has to wait for the disk.
     pub(crate) fn lacks_unloaded(&self, held: &VersionVector, limit: usize) -> bool {
         lock(&self.facts)
@@ -174,8 +210,13 @@ fn reload_urgent(
 /// For a fact that is only about an urgent message, returns the message, and whether the fact resolves it.
 fn urgent_change(fact: &Fact) -> Option<(&MessageId, bool)> {
     match &fact.changes[..] {
-        [Change::Urgent { id, .. }] => Some((id, false)),
-        [Change::UrgentResolved { id }] => Some((id, true)),
+        [
+            Change::Urgent { id, .. }
+            | Change::UrgentDeferred { id, .. }
+            | Change::UrgentReached { id, .. }
+            | Change::UrgentUndelivered { id, .. },
+        ] => Some((id, false)),
+        [Change::UrgentResolved { id, .. }] => Some((id, true)),
         _ => None,
     }
 }
@@ -208,6 +249,7 @@ mod tests {
             raise(&resolved),
             raise(&open),
             Change::UrgentResolved {
+                by: None,
                 id: resolved.clone(),
             },
         ] {

@@ -21,7 +21,7 @@ use super::former_users::FormerUserRecords;
 use super::imported_people::ImportedPeople;
 use super::lapses::Removal;
 use super::lost_passwords::LostPasswords;
-use super::paging::{Groups, UrgentMessages};
+use super::paging::{Groups, Pauses, UrgentMessages};
 use super::password_requests::PasswordRequest;
 use super::personal_settings::PersonalSettings;
 use super::private_rooms::PrivateRooms;
@@ -173,6 +173,7 @@ pub struct Accounts {
     pub(crate) groups: Groups,
     pub(crate) urgent: UrgentMessages,
     pub(crate) heartbeats: BTreeMap<Uid, Expectation>,
+    pub(crate) pauses: Pauses,
     pub(crate) second_factors: SecondFactors,
     /// For each app, all rooms to which it could ever send.
     pub(super) rooms_of_apps: BTreeMap<Uid, BTreeSet<RoomName>>,

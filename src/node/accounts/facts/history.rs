@@ -32,6 +32,8 @@ pub(super) enum Subject {
     Group(String),
     Urgent(MessageId),
     Heartbeats,
+    /// The pauses of an app.
+    Pauses(Uid),
     Successors,
     Imports,
     Erasures,
@@ -232,7 +234,12 @@ fn subject_of(change: &Change) -> Option<Subject> {
         Change::Group { name, .. } | Change::GroupPaged { name } => Subject::Group(fold_name(name)),
         Change::Schedule(schedule) => Subject::Group(fold_name(&schedule.group)),
         Change::HeartbeatExpected { .. } => Subject::Heartbeats,
-        Change::Urgent { id, .. } | Change::UrgentResolved { id } => Subject::Urgent(id.clone()),
+        Change::AppPaused(pause) => Subject::Pauses(pause.app.clone()),
+        Change::Urgent { id, .. }
+        | Change::UrgentResolved { id, .. }
+        | Change::UrgentDeferred { id, .. }
+        | Change::UrgentReached { id, .. }
+        | Change::UrgentUndelivered { id, .. } => Subject::Urgent(id.clone()),
         Change::SshKey { uid, .. } => Subject::SshKeys(uid.clone()),
         Change::PushKey(_) => Subject::PushKeys,
         Change::SignOn(SignedOn { uid, .. })

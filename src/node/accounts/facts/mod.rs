@@ -55,7 +55,7 @@ pub use imported_people::ImportedPeople;
 pub(crate) use imported_people::decided_here::{DecidedHere, Decider};
 pub(crate) use lapses::SignOnLimit;
 pub use lost_passwords::NotReplaced;
-pub(crate) use paging::Urgent;
+pub(crate) use paging::{Delivery, Urgent};
 pub(crate) use personal_settings::PersonalSettings;
 pub use private_rooms::{PrivateRoom, PrivateRoomMember, PrivateRooms};
 pub use retention::{Retention, RetentionLimit};

@@ -1,6 +1,7 @@
 //! The decisions about paging: the groups with all their earlier members and their schedules, the urgent
-//! messages, and the expected heartbeats.
+//! messages, the expected heartbeats, and the pauses of apps.
 
+mod pauses;
 mod unloading;
 
 use std::collections::BTreeMap;
@@ -9,11 +10,12 @@ use std::ops::Range;
 
 use chat_markup::fold_name;
 use chat_protocol::fact::on_call::PageCause;
-use chat_protocol::fact::on_call::{Expectation, ScheduleChange, ScheduleEdit};
+use chat_protocol::fact::on_call::{Deferral, Expectation, ScheduleChange, ScheduleEdit};
 use chat_protocol::fact::{Author, Change, Fact};
 use chat_protocol::register::alerts::AlertGroup;
 use chat_protocol::{MessageId, RoomKey, Ts, Uid};
 
+pub(crate) use self::pauses::Pauses;
 use super::Accounts;
 use super::decide::Decisions;
 
@@ -45,6 +47,19 @@ pub(crate) struct Urgent {
     pub since: Ts,
     pub cause: PageCause,
     pub resolved_at: Option<Ts>,
+    pub resolved_by: Option<Uid>,
+    /// The snoozes and handovers, the oldest first. The last one counts.
+    pub deferrals: Vec<Deferral>,
+    /// Two nodes may have recorded the same one.
+    pub deliveries: Vec<(Ts, Uid, Delivery)>,
+}
+
+/// The way in which a page has come to a person after its beginning, or has failed to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) enum Delivery {
+    Paged,
+    Failed,
+    Escalated,
 }
 
 impl Groups {
@@ -229,7 +244,9 @@ impl Urgent {
         changes: impl Iterator<Item = (Ts, &'a Change)>,
     ) -> Option<Urgent> {
         let mut first = None;
-        let mut resolved_at = None;
+        let mut resolved = None;
+        let mut deferrals = Vec::new();
+        let mut deliveries = Vec::new();
         for (ts, change) in changes {
             match change {
                 Change::Urgent {
@@ -250,17 +267,61 @@ impl Urgent {
                     counted.rings_on |= cause.rings_on;
                     counted.alerts = counted.alerts.take().or_else(|| cause.alerts.clone());
                 }
-                _ => resolved_at = resolved_at.or(Some(ts)),
+                Change::UrgentResolved { by, .. } => {
+                    resolved.get_or_insert((ts, by.clone()));
+                }
+                Change::UrgentDeferred { deferral, .. } => {
+                    deferrals.push(Deferral::clone(deferral))
+                }
+                Change::UrgentReached {
+                    at,
+                    people,
+                    escalated,
+                    ..
+                } => {
+                    let delivery = if *escalated {
+                        Delivery::Escalated
+                    } else {
+                        Delivery::Paged
+                    };
+                    deliveries.extend(people.iter().map(|uid| (*at, uid.clone(), delivery)));
+                }
+                Change::UrgentUndelivered { at, uid, .. } => {
+                    deliveries.push((*at, uid.clone(), Delivery::Failed));
+                }
+                _ => {}
             }
         }
-        first.map(|(room, people, since, cause)| Urgent {
+        let (room, people, since, mut cause) = first?;
+        // A snoozed page has to ring again, also if it is from the previous release.
+        cause.rings_on |= !deferrals.is_empty();
+        let (resolved_at, resolved_by) = resolved.unzip();
+        Some(Urgent {
             id: id.clone(),
             room,
             people,
             since,
             cause,
             resolved_at,
+            resolved_by: resolved_by.flatten(),
+            deferrals,
+            deliveries,
         })
+    }
+
+    /// Returns the people whom it names by their own names.
+    pub(crate) fn named(&self) -> &[Uid] {
+        if self.cause.groups.is_empty() {
+            &self.people
+        } else {
+            &self.cause.named
+        }
+    }
+
+    /// Returns its author, or for a heartbeat the app that is overdue.
+    pub(crate) fn source(&self) -> Uid {
+        let overdue = self.cause.overdue.as_ref();
+        overdue.map_or_else(|| self.id.uid(), |overdue| overdue.app.clone())
     }
 
     /// Returns since when nobody has answered this message, or those whose wait it has inherited.
@@ -349,6 +410,12 @@ impl UrgentMessages {
             .values()
             .filter(|urgent| urgent.cause.overdue.is_some() && !urgent.is_resolved());
         about.cloned().collect()
+    }
+
+    pub(in crate::accounts) fn unresolved_or_since(&self, time: Ts) -> Vec<Urgent> {
+        let is_wanted =
+            |page: &&Urgent| page.since >= time || (page.lasts() && !page.is_resolved());
+        self.0.values().filter(is_wanted).cloned().collect()
     }
 
     /// Returns those that have begun after this time, and the lasting ones that were not resolved by then, the oldest first.

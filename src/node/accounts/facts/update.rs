@@ -64,6 +64,7 @@ impl Accounts {
                 Subject::Group(key) => self.groups.update(key, &decisions),
                 Subject::Urgent(id) => self.urgent.update(id, &decisions),
                 Subject::Heartbeats => self.heartbeats = heartbeats(&decisions),
+                Subject::Pauses(app) => self.pauses.update(app, &decisions),
                 Subject::Secrets => self.secrets.update(&decisions),
                 Subject::PushKeys => self.push_keys = push_keys(&decisions),
                 Subject::Team => self.team = Team::new(history.counted(&subject)),

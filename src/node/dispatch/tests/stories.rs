@@ -36,6 +36,11 @@ async fn rotations_covers_and_heartbeats_are_guarded() {
     play("on_call").await;
 }
 
+#[tokio::test]
+async fn pauses_are_guarded_and_say_what_they_do() {
+    play("pauses").await;
+}
+
 async fn play(name: &str) {
     let folder = env!("CARGO_MANIFEST_DIR");
     let path = format!("{folder}/dispatch/tests/stories/{name}.txt");

@@ -180,7 +180,7 @@ fn kind(decision: &Decision) -> &'static str {
         D::Named { .. } | D::PasswordCodeMade | D::SignedOut | D::SignOnLinked { .. } | D::SignOnUnlinked
         | D::SecondFactorReset | D::SecondFactorAdded | D::PasswordCodeUsed { .. } => "account",
         D::AppCreated { .. } | D::AppTokenMade { .. } | D::AppTokenRevoked | D::AppRoomSet { .. }
-        | D::OutgoingWebhookSet { .. } | D::HeartbeatSet { .. } => "app",
+        | D::OutgoingWebhookSet { .. } | D::HeartbeatSet { .. } | D::AppPaused { .. } => "app",
         D::Banned | D::Unbanned | D::Erased => "ban",
         D::GroupSet { .. } | D::HandedOver { .. } | D::RotationSet { .. } | D::CoverSet { .. } => "group",
         D::ImportUndone { .. } | D::ImportFinished { .. } | D::Claimed { .. } | D::ClaimUndone { .. } => "import",

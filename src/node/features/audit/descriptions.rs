@@ -133,9 +133,10 @@ pub(super) fn describe(
         | Change::External { .. }
         | Change::ExternalRoom { .. }
         | Change::ExternalInvitation(_) => describe_room_access(shared, fact, change)?,
-        Change::Group { .. } | Change::Schedule(_) | Change::HeartbeatExpected { .. } => {
-            on_call::describe(change, name_of)?
-        }
+        Change::Group { .. }
+        | Change::Schedule(_)
+        | Change::HeartbeatExpected { .. }
+        | Change::AppPaused(_) => on_call::describe(change, name_of)?,
         Change::Password { .. }
         | Change::PasswordUndone { .. }
         | Change::FormerNameKept { .. }
@@ -160,6 +161,9 @@ pub(super) fn describe(
         | Change::GroupPaged { .. }
         | Change::Urgent { .. }
         | Change::UrgentResolved { .. }
+        | Change::UrgentDeferred { .. }
+        | Change::UrgentReached { .. }
+        | Change::UrgentUndelivered { .. }
         | Change::Team { .. }
         | Change::TrialStarted {}
         | Change::BeganLocally {}

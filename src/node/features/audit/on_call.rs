@@ -1,4 +1,4 @@
-//! The audit log's entries about groups, rotations, covers and heartbeats.
+//! The audit log's entries about groups, rotations, covers, heartbeats and pauses.
 
 use chat_protocol::Uid;
 use chat_protocol::audit::Decision;
@@ -49,6 +49,11 @@ pub(super) fn describe(
                 },
                 Some(app),
             )
+        }
+        Change::AppPaused(pause) => {
+            let [from, until] = [pause.from, pause.until]
+                .map(|time| time.format(&TimeZone::UTC, "%Y-%m-%d %H:%M:%S UTC"));
+            (Decision::AppPaused { from, until }, Some(pause.app))
         }
         _ => return None,
     })

@@ -239,6 +239,8 @@ impl Heartbeats {
         own_messages::post_own_message(shared, watched.room.clone(), nonce, &text).await?;
         let cause = PageCause {
             groups: watched.expected.groups.clone(),
+            named: watched.expected.people.clone(),
+            pause: shared.paging().pause_for(watched.app, &[]),
             continued: unanswered.is_some(),
             overdue: Some(OverdueHeartbeat {
                 app: watched.app.clone(),
@@ -269,7 +271,10 @@ impl Heartbeats {
     }
 
     async fn end(&self, page: &Urgent) -> Result<(), Refusal> {
-        self.shared.paging().resolve_urgent(&page.id, true).await?;
+        self.shared
+            .paging()
+            .resolve_urgent(page, None, true)
+            .await?;
         // The message may be deleted, and the sign serves only clients that know no states.
         let _ = own_messages::react_as_chat(
             &self.shared,

@@ -1,12 +1,14 @@
 //! Paging: urgent messages that ring phones until somebody acknowledges them, and the rotations that say whose.
 //!
 //! A page is an ordinary message. A fact makes it urgent, a reaction acknowledges it, and another fact resolves it. Its state
-//! follows from those and the time, so every node can ring, and no node has to hand anything over when it fails.
+//! follows from those and the time, so every node can ring, and no node has to hand anything over when it fails. A snooze, a handover
+//! and a pause are facts too: they say from when the page waits for an answer again, so no timer has to survive a failure.
 //!
 //! | folder | job |
 //! |---|---|
 //! | `alerts` | what monitors report, and the messages and pages that follow from it |
-//! | `pages` | the state of a page, whom it reaches, and the facts that begin and end it |
+//! | `pages` | the state of a page, whom it reaches, the facts that begin, defer and end it, and its timeline |
+//! | `pauses` | maintenance windows, in which an app's pages stay silent |
 //! | `ringing` | the job that repeats open pages on devices, and tells of unanswered ones |
 //! | `on_call` | who is on call, escalation, and handovers |
 //! | `heartbeats` | pages when an app has stopped reporting |
@@ -19,6 +21,7 @@ mod alerts;
 mod heartbeats;
 mod on_call;
 mod pages;
+mod pauses;
 mod requests;
 mod ringing;
 
@@ -31,17 +34,20 @@ use chat_protocol::fact::targets::{Target, TargetId};
 use chat_protocol::fact::{Change, Fact};
 use chat_protocol::health::{Alarm, PagingNews};
 use chat_protocol::register::alerts::AlertGroup;
+use chat_protocol::requests::PageEvent;
 use chat_protocol::soft::SoftRow;
 use chat_protocol::time::SteadyTime;
 use chat_protocol::{MessageId, Refusal, RoomKey, Ts, Uid};
 
 pub(crate) use self::admin::fields::{DAY_S, DAYS_DEFAULT, ESCALATE_DEFAULT_S, duration_text};
-pub(crate) use self::admin::{expectations, heartbeat_list, rotations, shifts};
+pub(crate) use self::admin::{
+    expectations, heartbeat_list, page_actions, page_list, pausing, rotations, shifts,
+};
 use self::alerts::AlertState;
 pub(crate) use self::on_call::{Roster, empty_groups, hours};
 use self::pages::unpaged::Unpaged;
 pub(crate) use self::requests::button::press_button;
-use self::requests::{acknowledging, listing, messages, monitoring, previous_release};
+use self::requests::{acknowledging, deferring, listing, messages, monitoring, previous_release};
 pub(crate) use self::ringing::is_unanswered_reply;
 use self::ringing::pager::Pager;
 use crate::accounts::facts::Urgent;
@@ -50,6 +56,7 @@ use crate::features::notifications;
 use crate::handler::routes;
 use crate::shared::Shared;
 use crate::shared::supervision::start_job;
+use crate::store::{Reader, StoreError};
 
 /// The handle that [`Shared::paging`] returns.
 #[derive(Clone, Copy)]
@@ -111,6 +118,15 @@ impl<'a> Paging<'a> {
         self.responders(page).may_acknowledge
     }
 
+    /// Returns the timelines of the pages among these messages, as one, the oldest event first.
+    pub(crate) fn timeline(
+        &self,
+        reader: &Reader,
+        messages: &[MessageId],
+    ) -> Result<Vec<PageEvent>, StoreError> {
+        self.events_of(reader, messages)
+    }
+
     /// Takes what another node says about a page.
     pub(crate) fn hear(&self, news: PagingNews) {
         let now = self.shared.now();
@@ -131,7 +147,7 @@ impl<'a> Paging<'a> {
             .flat_map(|fact| &fact.changes);
         self.look_at_alerts(changes.filter_map(|change| {
             match change {
-                Change::Urgent { id, .. } | Change::UrgentResolved { id } => self
+                Change::Urgent { id, .. } | Change::UrgentResolved { id, .. } => self
                     .shared
                     .accounts
                     .read(|accounts| accounts.urgent.get(id)?.alert_group()),
@@ -195,6 +211,8 @@ routes! {
     Unreached => member messages::unreached,
     UrgentMessages => member listing::list,
     Acknowledge => member acknowledging::acknowledge,
+    Snooze => member deferring::snooze,
+    HandOver => member deferring::hand_over,
     Unpageable => member monitoring::unpageable,
     ReportAlerts => member monitoring::report_alerts,
     OpenAlerts => member previous_release::open_alerts,

@@ -1,6 +1,7 @@
 //! The requests `threads`, `thread` and `broadcast_reply`.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use chat_protocol::limits::{HISTORY_MAX, THREAD_REPLIES_COUNTED};
 use chat_protocol::register::Register;
@@ -92,8 +93,13 @@ pub(super) async fn page(
     let (page, id) = context
         .read_current(&room, read, |(page, _)| &mut page.messages)
         .await?;
+    let node = Arc::clone(&context.shared);
+    let ids = Vec::from_iter(page.messages.iter().map(|message| message.id.clone()));
+    let read = move |reader: &Reader| reader.or_empty(node.paging().timeline(reader, &ids));
+    let timeline = context.shared.store.read(read).await?;
     let view = context.view(&room);
     Ok(answer::Thread {
+        timeline: Some(timeline).filter(|timeline| !timeline.is_empty()),
         messages: view.messages(page.messages),
         room: view.label,
         id,

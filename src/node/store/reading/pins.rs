@@ -70,6 +70,27 @@ impl Reader {
         Ok(ts.map(Ts))
     }
 
+    /// Returns who has reacted to a message with this emoji, and when, the earliest first.
+    pub(crate) fn reaction_times(
+        &self,
+        id: &MessageId,
+        emoji: &str,
+    ) -> Result<Vec<(Uid, Ts)>, StoreError> {
+        let mut select = self.conn().prepare_cached(
+            "SELECT by, ts FROM reactions WHERE uid = ?1 AND nonce = ?2 AND emoji = ?3 AND active ORDER BY ts",
+        )?;
+        let uid = id.uid();
+        let nonce = id.nonce();
+        let times = select.query_and_then((uid.as_str(), nonce.as_str(), emoji), |row| {
+            let by = Uid::parse(&row.get::<_, String>(0)?);
+            Ok((
+                by.map_err(StoreError::damaged("a user's id"))?,
+                Ts(row.get(1)?),
+            ))
+        })?;
+        times.collect()
+    }
+
     /// Returns who has reacted to a message with what, the earliest first. Imported reactions are left out.
     pub(crate) fn own_reactions(&self, id: &MessageId) -> Result<Vec<(Uid, String)>, StoreError> {
         let mut select = self.conn().prepare_cached(

@@ -86,7 +86,11 @@ impl TextMode {
     }
 
     pub(super) fn acknowledge(&mut self, words: &str, out: &mut Vec<u8>) {
-        match self.printed_urgent.acknowledge(words) {
+        let own = self.user.as_ref().map(|user| &user.uid);
+        match self
+            .printed_urgent
+            .acknowledge(words, |uid| Some(uid) == own)
+        {
             Ok(requests) => {
                 for request in requests {
                     self.send(request);

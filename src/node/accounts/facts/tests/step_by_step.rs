@@ -2,7 +2,7 @@
 
 use chat_protocol::fact::imports::UndoneImport;
 use chat_protocol::fact::imports::{ImportedAccess, ImportedRoom};
-use chat_protocol::fact::on_call::{Expectation, ScheduleChange, ScheduleEdit};
+use chat_protocol::fact::on_call::{Expectation, Pause, ScheduleChange, ScheduleEdit};
 use chat_protocol::fact::targets::{PushKey, Target, TargetAddress};
 use chat_protocol::fact::{ImportedPerson, TokenId, UsedCode};
 use chat_protocol::notify::TargetText;
@@ -210,7 +210,7 @@ fn target((uid, id, device): (Uid, Uid, Option<Ts>)) -> Change {
 }
 
 fn change_of_paging() -> impl Strategy<Value = Change> {
-    (user(), 0..5).prop_map(|(uid, kind)| {
+    (user(), 0..7).prop_map(|(uid, kind)| {
         let name = "oncall".to_owned();
         let at = Ts(1);
         let expectation = Expectation {
@@ -230,6 +230,14 @@ fn change_of_paging() -> impl Strategy<Value = Change> {
                 group: name,
                 at,
                 edit: ScheduleEdit::Stop,
+            })),
+            5.. => Change::AppPaused(Box::new(Pause {
+                app: uid,
+                created: at,
+                by: None,
+                from: at,
+                until: Ts(kind.into()),
+                matching: name,
             })),
             _ => Change::HeartbeatExpected {
                 app: uid,

@@ -7,6 +7,7 @@ use chat_protocol::zones::zone_name;
 use chat_protocol::{Refusal, Ts, Uid};
 
 use super::fields::{Rotating, parse_moment, parse_zone};
+use super::pausing;
 use crate::features::groups;
 use crate::features::paging::on_call::{Basis, Duty, NEVER, Reach};
 use crate::handler::admin::{Admin, Query, invalid};
@@ -77,6 +78,7 @@ pub(crate) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal
             zone.unwrap_or_default()
         ));
     }
+    pausing::add_to(admin, &mut table);
     query.fill(&mut table, rows, |(group, duty)| row(admin, group, duty))?;
     Ok(table)
 }

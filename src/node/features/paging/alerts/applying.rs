@@ -237,6 +237,7 @@ impl GroupOfApp<'_> {
                 PageChange::Begin {
                     text,
                     alerts,
+                    subjects,
                     continued,
                     ..
                 },
@@ -246,6 +247,7 @@ impl GroupOfApp<'_> {
                     id: &id,
                     room: &self.group.room,
                     text: &text,
+                    subjects: &subjects,
                     continued,
                     alerts: Some(self.group.key.clone()),
                 };
@@ -269,7 +271,7 @@ impl GroupOfApp<'_> {
                 paging.adopt(&page, cause).await?;
             }
             (PageChange::Resolve { continued, .. }, Some(page)) if !page.is_resolved() => {
-                paging.resolve_urgent(&id, continued).await?;
+                paging.resolve_urgent(&page, None, continued).await?;
                 drop(alone);
                 self.set_sign(id, false).await;
             }

@@ -52,6 +52,7 @@ impl Stored<'_> {
                 since: urgent.since,
                 resolved_at: None,
                 acknowledged_by: None,
+                is_deferred: !urgent.deferrals.is_empty(),
                 has_stopped: false,
                 names_group: true,
             };
@@ -144,6 +145,7 @@ impl Source for Stored<'_> {
             since: urgent.since,
             resolved_at: urgent.resolved_at,
             acknowledged_by: None,
+            is_deferred: !urgent.deferrals.is_empty(),
             has_stopped: false,
             names_group: urgent.cause.alerts.is_some(),
         };

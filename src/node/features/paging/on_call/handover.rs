@@ -5,15 +5,18 @@ use chat_markup::headline;
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::limits::TEXT_CHARS_MAX;
 use chat_protocol::requests::Urgency;
+use chat_protocol::time::DAY;
 use chat_protocol::zones::find_zone;
-use chat_protocol::{Refusal, Uid};
+use chat_protocol::{Refusal, Uid, counted};
 use jiff::tz::TimeZone;
 
 use super::{Basis, Duty, NEVER, Roster, format_time, hours};
-use crate::features::paging::Paging;
 use crate::features::paging::pages::UrgentState;
 use crate::features::paging::pages::devices::TEST_REQUEST;
+use crate::features::paging::pages::statistics::summary;
+use crate::features::paging::{DAYS_DEFAULT, Paging};
 use crate::shared::own_messages;
+use crate::store::{Reader, StoreError};
 
 /// Begins each message about shifts. The app `alarms` sends them, whose name alone suggests an emergency.
 const SHIFT_NOTICE_LABEL: &str = "📅 Shift notice:";
@@ -127,6 +130,9 @@ impl Paging<'_> {
         }
         let items = pages.iter().map(|page| self.handover_item(page));
         text += &list_within(items, TEXT_CHARS_MAX - SENTENCES_CHARS_MAX);
+        if let Some(figures) = self.figures_of_last_shift(roster, person, &zone).await? {
+            text += &format!("\n\n{figures}");
+        }
         if self.needs_test(person, from) {
             text += &format!("\n\n{TEST_REQUEST}");
         }
@@ -134,10 +140,46 @@ impl Paging<'_> {
             .await
     }
 
+    /// Sums up the group's pages that the person may read, for the length of one shift. Returns `None` if there were none.
+    async fn figures_of_last_shift(
+        &self,
+        roster: &Roster,
+        person: &Uid,
+        zone: &TimeZone,
+    ) -> Result<Option<String>, Refusal> {
+        let now = self.shared.now();
+        let days = roster
+            .schedule()
+            .rotation_at(now)
+            .map_or(DAYS_DEFAULT, |rotation| rotation.days);
+        let since = now - days * DAY;
+        let node = self.shared.to_arc().ok_or(StoreError::Closed)?;
+        let group = roster.group().to_owned();
+        let person = person.clone();
+        let read = move |reader: &Reader| {
+            reader.or_empty(node.paging().timelines_since(reader, since, |page| {
+                page.since >= since
+                    && page.cause.groups.contains(&group)
+                    && node.access().may_see(&page.room, &person)
+            }))
+        };
+        let pages = self.shared.store.read(read).await?;
+        let period = if days == 1 {
+            "day".to_owned()
+        } else {
+            counted(days, "day")
+        };
+        Ok((!pages.is_empty())
+            .then(|| format!("In the last {period}: {}.", summary(pages.iter(), zone))))
+    }
+
     fn handover_item(&self, page: &UrgentState) -> String {
-        let state = match &page.acknowledged_by {
-            Some(uid) => format!("acknowledged by {}", self.shared.named_user(uid).name),
-            None => "open".to_owned(),
+        let name = page.taker().map(|uid| self.shared.named_user(uid).name);
+        let state = match (name, page.rings_at()) {
+            (Some(name), None) => format!("acknowledged by {name}"),
+            (Some(name), Some(_)) => format!("snoozed by {name}"),
+            (None, Some(_)) => "paused".to_owned(),
+            (None, None) => "open".to_owned(),
         };
         let words = Styled::plain(&format!("{state}: {}", headline(&page.text)));
         format!(

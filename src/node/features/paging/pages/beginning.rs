@@ -31,6 +31,8 @@ pub(crate) struct NewPage<'a> {
     pub id: &'a MessageId,
     pub room: &'a RoomKey,
     pub text: &'a str,
+    /// A text about each thing for which it pages, by which a pause may match it. Empty if they are not all known.
+    pub subjects: &'a [String],
     /// See [`PageCause`] for these two.
     pub continued: bool,
     pub alerts: Option<AlertKey>,
@@ -65,13 +67,16 @@ impl Paging<'_> {
         } else {
             self.check_limits(author, is_app).await?;
         }
-        let waited_us = if is_app && !page.continued {
+        let pause = self.pause_for(author, page.subjects);
+        let waited_us = if is_app && !page.continued && pause.is_none() {
             self.inherited_wait(author, &to).await
         } else {
             None
         };
         let cause = PageCause {
+            named: to.people,
             groups: to.groups,
+            pause,
             continued: page.continued,
             waited_us,
             alerts: page.alerts.clone(),
@@ -146,7 +151,9 @@ impl Paging<'_> {
     }
 
     /// An app may have thousands of acknowledged pages, so any ✅ rules a page out before its state is read.
-    async fn count_open(&self, unresolved: Vec<Urgent>) -> Result<usize, StoreError> {
+    async fn count_open(&self, mut unresolved: Vec<Urgent>) -> Result<usize, StoreError> {
+        let now = self.shared.now();
+        unresolved.retain(|page| !self.wait_of(page).is_ahead(now));
         let read = move |reader: &Reader| {
             let mut unmarked = Vec::new();
             for page in unresolved {

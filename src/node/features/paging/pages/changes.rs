@@ -26,9 +26,13 @@ impl Paging<'_> {
         id: MessageId,
         room: RoomKey,
         people: Vec<Uid>,
-        cause: PageCause,
+        mut cause: PageCause,
     ) -> Result<(), Refusal> {
         self.mark_as_paged(&cause.groups).await?;
+        // Without groups, `people` has the same.
+        if cause.groups.is_empty() {
+            cause.named.clear();
+        }
         let urgent = Change::Urgent {
             id,
             room,
@@ -67,16 +71,19 @@ impl Paging<'_> {
     /// The phones that it has paged get a quiet notification, unless another message tells them what has happened.
     pub(in crate::features::paging) async fn resolve_urgent(
         &self,
-        id: &MessageId,
+        page: &Urgent,
+        by: Option<Uid>,
         is_told_elsewhere: bool,
     ) -> Result<(), Refusal> {
-        let resolved = Change::UrgentResolved { id: id.clone() };
+        let id = page.id.clone();
+        let resolved = Change::UrgentResolved { id, by };
         self.shared
             .decide(Author::Machine, "", vec![resolved])
             .await?;
         if !is_told_elsewhere {
             let now = self.shared.now();
-            lock(&self.state.pager).note_resolved(id, now);
+            let wait = self.wait_of(page);
+            lock(&self.state.pager).note_resolved(&page.id, &wait.id, now);
         }
         Ok(())
     }

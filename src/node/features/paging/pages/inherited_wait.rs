@@ -15,7 +15,7 @@ use crate::store::{Reader, StoreError};
 impl Paging<'_> {
     /// Returns for how many microseconds nobody has answered the app's open pages to the same addressees.
     ///
-    /// An acknowledgement of any of them starts the count again. So does the hour after which the owners are told:
+    /// An acknowledgement or a snooze of any of them starts the count again. So does the hour after which the owners are told:
     /// an older page still rings, but would make each new one wake the whole rotation at once.
     pub(in crate::features::paging) async fn inherited_wait(
         &self,
@@ -35,6 +35,7 @@ impl Paging<'_> {
         earlier.retain(|page| {
             let has_same_people = || page.people.iter().all(|uid| to.people.contains(uid));
             now < end_of_first_hour(page.since, waits)
+                && page.cause.pause.is_none()
                 && page.cause.groups == to.groups
                 && (!to.groups.is_empty() || has_same_people())
         });
@@ -62,10 +63,11 @@ impl Paging<'_> {
             let counts = |(uid, _)| {
                 uid == *ALARMS_APP || self.responders(&page).may_acknowledge.contains(&uid)
             };
-            if reader
-                .reacted_by(&page.id, ACKNOWLEDGED)?
-                .into_iter()
-                .any(counts)
+            if !page.deferrals.is_empty()
+                || reader
+                    .reacted_by(&page.id, ACKNOWLEDGED)?
+                    .into_iter()
+                    .any(counts)
             {
                 answered_after = answered_after.max(page.since);
             } else if !page.is_resolved() {

@@ -3,20 +3,26 @@
 mod alarms;
 pub(super) mod beginning;
 mod changes;
+pub(super) mod deferring;
 pub(crate) mod devices;
 pub(crate) mod forgotten_alerts;
 mod inherited_wait;
 mod responders;
+pub(super) mod statistics;
+pub(super) mod timeline;
 pub(super) mod unpaged;
+pub(super) mod wait;
 
 use chat_common::lock::lock;
 use chat_markup::{excerpt, headline};
 use chat_protocol::fact::Rank;
+use chat_protocol::fact::on_call::{Acknowledgement, Pause};
 use chat_protocol::requests::{ACKNOWLEDGED, URGENT_ROUNDS, Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::time::DAY;
-use chat_protocol::{RoomKey, Uid};
+use chat_protocol::{RoomKey, Ts, Uid};
 
 pub(crate) use self::responders::{Addressees, Responders};
+use self::wait::{Wait, WaitCause};
 use super::Paging;
 use super::ringing::rhythm::round_at;
 use crate::accounts::ALARMS_APP;
@@ -34,12 +40,13 @@ const NAMED_MAX: usize = 50;
 #[derive(Clone)]
 pub(crate) struct UrgentState {
     pub urgent: Urgent,
+    pub wait: Wait,
     pub responders: Responders,
     pub author: String,
     pub text: String,
     pub state: Urgency,
     pub round: u32,
-    /// It stays when the page is resolved.
+    /// It stays when the page is resolved. A snooze is no acknowledgement, although clients show it as one.
     pub acknowledged_by: Option<Uid>,
     /// False if the reactions are unreadable. An acknowledgement among them then does not count.
     pub knows_reactions: bool,
@@ -52,6 +59,27 @@ impl UrgentState {
             self.responders.paged.iter().map(|(uid, _)| uid).collect()
         } else {
             self.urgent.people.iter().collect()
+        }
+    }
+
+    /// Returns the end of its snooze or its pause, if only that keeps it silent.
+    pub(crate) fn rings_at(&self) -> Option<Ts> {
+        let is_held = self.state == Urgency::Acknowledged && self.acknowledged_by.is_none();
+        is_held.then_some(self.wait.since)
+    }
+
+    /// Returns the person who has acknowledged or snoozed it.
+    pub(crate) fn taker(&self) -> Option<&Uid> {
+        let snooze = self.wait.deferral().filter(|_| self.rings_at().is_some());
+        let snoozer = snooze.map(|snooze| &snooze.by);
+        self.acknowledged_by.as_ref().or(snoozer)
+    }
+
+    /// Returns the pause that keeps it silent.
+    pub(crate) fn pause(&self) -> Option<&Pause> {
+        match &self.wait.cause {
+            WaitCause::Pause(pause) if self.rings_at().is_some() => Some(pause),
+            _ => None,
         }
     }
 }
@@ -105,27 +133,24 @@ impl Paging<'_> {
                 Some(UNREADABLE.to_owned()),
             ),
         };
-        let reactions = reader.unless_damaged(reader.reacted_by(&urgent.id, ACKNOWLEDGED))?;
-        let knows_reactions = reactions.is_some();
-        let mut acknowledged = reactions.into_iter().flatten().map(|(uid, _)| uid);
+        let wait = self.wait_of(&urgent);
         let responders = self.responders(&urgent);
-        // The chat's own reaction stands for that of an erased person.
-        let stored = acknowledged
-            .find(|uid| responders.may_acknowledge.contains(uid) || *uid == *ALARMS_APP);
-        let heard = lock(&self.state.pager).news(&urgent.id);
+        let may_acknowledge = |uid: &Uid| responders.may_acknowledge.contains(uid);
+        let stored =
+            reader.unless_damaged(self.acknowledgement(reader, &urgent, &wait, may_acknowledge))?;
+        let knows_reactions = stored.is_some();
+        let stored = stored.flatten().map(|acknowledgement| acknowledgement.by);
+        let heard = lock(&self.state.pager).news(&wait.id);
         if stored.is_some() {
-            lock(&self.state.pager).acknowledgement_is_stored(&urgent.id);
+            lock(&self.state.pager).acknowledgement_is_stored(&wait.id);
         }
         let acknowledged_by = stored.or(heard.acknowledged_by);
-        let round = round_at(
-            urgent.since,
-            self.shared.notifications().waits(),
-            self.shared.now(),
-        );
+        let now = self.shared.now();
+        let round = round_at(wait.since, self.shared.notifications().waits(), now);
         let is_deleted = text.is_none();
         let state = if urgent.is_resolved() || heard.is_resolved || is_deleted || has_lapsed {
             Urgency::Resolved
-        } else if acknowledged_by.is_some() {
+        } else if acknowledged_by.is_some() || wait.is_ahead(now) {
             Urgency::Acknowledged
         } else if urgent.cause.rings_on || round < URGENT_ROUNDS {
             Urgency::Open
@@ -135,6 +160,7 @@ impl Paging<'_> {
         let round = if state == Urgency::Open { round } else { 0 };
         Ok(Some(UrgentState {
             urgent,
+            wait,
             responders,
             author,
             text: text.unwrap_or_default(),
@@ -143,6 +169,23 @@ impl Paging<'_> {
             acknowledged_by,
             knows_reactions,
         }))
+    }
+
+    /// Returns the first stored reaction that answers the page's present wait.
+    pub(in crate::features::paging) fn acknowledgement(
+        &self,
+        reader: &Reader,
+        page: &Urgent,
+        wait: &Wait,
+        may_acknowledge: impl Fn(&Uid) -> bool,
+    ) -> Result<Option<Acknowledgement>, StoreError> {
+        let now = self.shared.now();
+        let reactions = reader.reaction_times(&page.id, ACKNOWLEDGED)?;
+        // The chat's own reaction stands for that of an erased person.
+        let first = reactions.into_iter().find(|(uid, at)| {
+            wait.is_answered_by(*at, now) && (*uid == *ALARMS_APP || may_acknowledge(uid))
+        });
+        Ok(first.map(|(by, at)| Acknowledgement { by, at }))
     }
 
     /// Returns `None` if the user may not read the message.
@@ -180,10 +223,17 @@ impl Paging<'_> {
                 may_resolve: (urgent_state.state != Urgency::Resolved
                     && self.may_resolve(&urgent_state.urgent, &urgent_state.responders, uid))
                 .then_some(true),
-                acknowledged_by: urgent_state
-                    .acknowledged_by
-                    .as_ref()
-                    .map(|uid| self.shared.named_user(uid)),
+                may_snooze: (urgent_state.state != Urgency::Resolved
+                    && urgent_state.responders.may_acknowledge.contains(uid))
+                .then_some(true),
+                acknowledged_by: urgent_state.taker().map(|uid| self.shared.named_user(uid)),
+                rings_at: urgent_state.rings_at(),
+                paused_by: urgent_state.pause().map(|pause| self.pauser_name(pause)),
+                handed_over_by: urgent_state
+                    .wait
+                    .deferral()
+                    .filter(|deferral| deferral.is_handover() && urgent_state.state.waits())
+                    .map(|handover| self.shared.named_user(&handover.by)),
             })
     }
 

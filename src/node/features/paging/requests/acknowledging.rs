@@ -88,13 +88,14 @@ pub(super) async fn acknowledge_as(
 
 /// Tells all nodes without waiting for the disk. Returns false if another acknowledgement is already waiting for it.
 fn stop_repeats(shared: &Shared, uid: &Uid, urgent: &Urgent) -> bool {
+    let wait = shared.paging().wait_of(urgent);
     let is_first = lock(&shared.paging().state.pager)
-        .news(&urgent.id)
+        .news(&wait.id)
         .acknowledged_by
         .is_none();
     let news = PagingNews {
         acknowledged_by: Some(uid.clone()),
-        ..PagingNews::about(&urgent.id)
+        ..PagingNews::about(&wait.id)
     };
     shared
         .health
@@ -123,7 +124,8 @@ async fn store_acknowledgement(
         }
         Err(refusal) if refusal.code.is_passing() => refusal,
         result => {
-            lock(&shared.paging().state.pager).acknowledgement_is_stored(&urgent.id);
+            let wait = shared.paging().wait_of(urgent);
+            lock(&shared.paging().state.pager).acknowledgement_is_stored(&wait.id);
             return result;
         }
     };

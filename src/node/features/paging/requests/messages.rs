@@ -38,10 +38,12 @@ pub(crate) async fn change(
     let before = shared.accounts.urgent(&id).await?;
     match &before {
         None if on => {
+            let text = message.text.as_deref().unwrap_or_default();
             let page = NewPage {
                 id: &id,
                 room: &room,
-                text: message.text.as_deref().unwrap_or_default(),
+                text,
+                subjects: &[text.to_owned()],
                 continued: is_continued,
                 alerts: None,
             };
@@ -49,7 +51,12 @@ pub(crate) async fn change(
             begun.inspect_err(|refusal| shared.paging().note_rejected(&id, &room, refusal))?;
         }
         Some(urgent) if !on && !urgent.is_resolved() => {
-            shared.paging().resolve_urgent(&id, is_continued).await?
+            let is_person = !shared.accounts.read(|accounts| accounts.is_app(uid));
+            let by = is_person.then(|| uid.clone());
+            shared
+                .paging()
+                .resolve_urgent(urgent, by, is_continued)
+                .await?
         }
         None | Some(_) => {}
     }
@@ -123,7 +130,7 @@ pub(crate) async fn unreached(
     })
 }
 
-pub(super) async fn react(
+pub(in crate::features::paging) async fn react(
     shared: &Shared,
     uid: &Uid,
     room: &RoomKey,

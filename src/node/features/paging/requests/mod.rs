@@ -2,6 +2,7 @@
 
 pub(crate) mod acknowledging;
 pub(crate) mod button;
+pub(crate) mod deferring;
 pub(crate) mod listing;
 pub(crate) mod messages;
 pub(crate) mod monitoring;

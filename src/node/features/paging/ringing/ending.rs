@@ -18,6 +18,7 @@ pub(super) fn may_be_over(shared: &Shared, page: &Urgent, state: Option<&UrgentS
         return false;
     }
     match state {
+        Some(state) if state.rings_at().is_some() => false,
         Some(state) if state.state == Urgency::Acknowledged => {
             page.cause.rings_on && page.cause.overdue.is_none() && is_a_day_ago(shared, page.since)
         }
@@ -61,7 +62,7 @@ async fn try_to_resolve(shared: &Shared, page: Urgent) -> Result<(), Refusal> {
             return Ok(());
         }
     }
-    paging.resolve_urgent(&page.id, true).await
+    paging.resolve_urgent(&page, None, true).await
 }
 
 fn is_a_day_ago(shared: &Shared, time: Ts) -> bool {

@@ -1,10 +1,12 @@
 //! Follows the pages, and tells clients and other nodes of each change. `rounds` repeats an open page, `unanswered`
-//! tells its room if nobody has acknowledged it within an hour, and `ending` resolves those that nothing else would.
+//! tells its room if nobody has acknowledged it within an hour, `recording` stores whom it has reached, and `ending`
+//! resolves those that nothing else would.
 //!
 //! A node of 0.7.0 rings each page only for an hour. Its turn then passes unused, and the next node rings.
 
 mod ending;
 pub(super) mod pager;
+mod recording;
 pub(super) mod rhythm;
 mod rounds;
 mod unanswered;
@@ -30,7 +32,7 @@ use self::rounds::Rounds;
 pub(crate) use self::unanswered::is_unanswered_reply;
 use self::watchlist::Watchlist;
 use super::pages::{LISTED_MAX, UrgentState};
-use crate::accounts::facts::Urgent;
+use crate::accounts::facts::{Delivery, Urgent};
 use crate::features::notifications::{Slots, Waits};
 use crate::job_order::{JobOrder, Order};
 use crate::shared::Shared;
@@ -59,7 +61,10 @@ struct Notes {
     told: Option<Told>,
     /// The last look at which the page was waiting for an acknowledgement.
     waited_at: Option<Ts>,
+    /// The wait for which the chores and the records below were begun.
+    wait: Option<MessageId>,
     begun: HashSet<Chore>,
+    recorded: HashSet<(Uid, Delivery)>,
 }
 
 /// A node does each of these once for a page. Repeating one after a restart, or at another node, changes nothing.
@@ -80,6 +85,8 @@ enum Chore {
 struct Told {
     state: Urgency,
     round: u32,
+    wait: MessageId,
+    rings_at: Option<Ts>,
     people: HashSet<Uid>,
     is_deleted: bool,
 }
@@ -167,6 +174,9 @@ impl Ringing {
             }
             changed.extend(is_new.then(|| state.clone()));
             self.begin_chores(&page, &state, is_caught_up, now);
+            if is_caught_up && state.state == Urgency::Open {
+                self.record_deliveries(&state, now);
+            }
             match state.state {
                 Urgency::Open => open.push(state),
                 // A reaction may come or go.
@@ -180,7 +190,7 @@ impl Ringing {
             .chunks(LISTED_MAX)
             .for_each(|chunk| tell_watchers(&shared, chunk));
         if is_caught_up {
-            open.sort_by_key(|state| state.urgent.since);
+            open.sort_by_key(|state| state.wait.since);
             let alarms = self.rounds.page(&self.job_order, &open).await?;
             let newest = alarms.into_iter().rev().take(ALARMS_MAX);
             shared.health.set_alarms("paging", newest);
@@ -192,8 +202,14 @@ impl Ringing {
         let revision = Some(self.shared.accounts.facts_revision());
         if std::mem::replace(&mut self.revision, revision) != revision {
             let paging = self.shared.paging();
-            self.watchlist.update(paging.listed_pages());
-            let is_listed = |id: &MessageId| self.watchlist.contains(id);
+            let listed = paging.listed_pages();
+            let waits: HashSet<_> = listed.iter().map(|page| paging.wait_of(page).id).collect();
+            self.watchlist.update(listed);
+            // Somebody may have ended a pause early.
+            self.watchlist.wake_if(|page, notes| {
+                !page.is_resolved() && notes.wait.as_ref().is_some_and(|id| !waits.contains(id))
+            });
+            let is_listed = |id: &MessageId| waits.contains(id);
             lock(&paging.state.pager).forget_before(now - DAY, is_listed);
         }
     }
@@ -206,8 +222,8 @@ impl Ringing {
         let waits = self.shared.notifications().waits();
         let has_turn = |due| is_caught_up && self.job_order.has_turn(due, waits.turn, now);
         let is_open = state.state == Urgency::Open;
-        let hour_ends = end_of_first_hour(state.urgent.since, waits);
-        let wait_ends = end_of_first_hour(state.urgent.waiting_since(), waits);
+        let hour_ends = end_of_first_hour(state.wait.since, waits);
+        let wait_ends = end_of_first_hour(state.wait.unanswered_since, waits);
         // A node that starts catches up on the reports of the last day only.
         let is_timely = now.since(hour_ends) < DAY;
         let is_answered_late = state.acknowledged_by.is_some()
@@ -232,13 +248,34 @@ impl Ringing {
         }
     }
 
-    /// A resolved page cannot change. Another one is read again after a round.
+    fn record_deliveries(&mut self, state: &UrgentState, now: Ts) {
+        let Some(notes) = self.watchlist.notes(&state.urgent.id) else {
+            return;
+        };
+        let turn = self.shared.notifications().waits().turn;
+        let mut new = self.shared.paging().unrecorded_deliveries(state);
+        // Only the node that has tried a device knows of its failure.
+        new.retain(|(at, uid, delivery)| {
+            (*delivery == Delivery::Failed || self.job_order.has_turn(*at, turn, now))
+                && notes.recorded.insert((uid.clone(), *delivery))
+        });
+        if !new.is_empty() {
+            let id = state.urgent.id.clone();
+            self.spawn(recording::store(Arc::clone(&self.shared), id, new));
+        }
+    }
+
+    /// A resolved page cannot change. Another one is read again after a round, or when its snooze or pause ends.
     fn rest(&mut self, page: Urgent, state: Option<&UrgentState>) {
         let shared = &self.shared;
         let until = if page.is_resolved() {
             SteadyTime::NEVER
         } else {
-            shared.steady() + shared.notifications().waits().urgent
+            let round = shared.notifications().waits().urgent;
+            let silence = state
+                .and_then(UrgentState::rings_at)
+                .map(|end| end.since(shared.now()));
+            shared.steady() + silence.map_or(round, |silence| silence.min(round))
         };
         self.watchlist.rest(&page.id, until);
         if ending::may_be_over(shared, &page, state)
@@ -260,12 +297,19 @@ impl Ringing {
 impl Notes {
     /// Returns whether the watchers have to be told of the page.
     fn take(&mut self, state: &UrgentState, now: Ts) -> bool {
+        if self.wait.as_ref() != Some(&state.wait.id) {
+            self.wait = Some(state.wait.id.clone());
+            self.begun.clear();
+            self.recorded.clear();
+        }
         if state.state.waits() {
             self.waited_at = Some(now);
         }
         let told = Some(Told {
             state: state.state,
             round: state.round,
+            wait: state.wait.id.clone(),
+            rings_at: state.rings_at(),
             people: state.people().into_iter().cloned().collect(),
             is_deleted: state.text.is_empty(),
         });
@@ -331,7 +375,7 @@ fn tell_watchers(shared: &Shared, changed: &[UrgentState]) {
 }
 
 fn tell_nodes(shared: &Shared, state: &UrgentState) {
-    let mut news = lock(&shared.paging().state.pager).news(&state.urgent.id);
+    let mut news = lock(&shared.paging().state.pager).news(&state.wait.id);
     news.acknowledged_by.clone_from(&state.acknowledged_by);
     // A page that only counts as resolved may still turn out to be about an open alert.
     news.is_resolved =

@@ -47,6 +47,7 @@ pub(crate) struct Bundle {
 
 #[derive(Clone)]
 pub(crate) struct Page {
+    /// That of its present wait. To the pager, each wait is a page.
     pub id: MessageId,
     pub since: Ts,
     /// The time from which it pages this device's owner.
@@ -348,15 +349,15 @@ impl Pager {
         }
     }
 
-    pub(crate) fn note_resolved(&mut self, id: &MessageId, now: Ts) {
+    pub(crate) fn note_resolved(&mut self, page: &MessageId, wait: &MessageId, now: Ts) {
         for (target, _) in self
-            .news(id)
+            .news(wait)
             .paged
             .into_iter()
             .filter(|(_, paged)| paged.rounds > 0)
         {
             let device = self.devices.entry(target).or_default();
-            device.resolved.push(id.clone());
+            device.resolved.push(page.clone());
             device.tell_resolved_at = device.tell_resolved_at.max(now);
         }
     }

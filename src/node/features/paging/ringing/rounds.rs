@@ -15,6 +15,7 @@ use chat_protocol::{MessageId, Ts, Uid};
 use super::pager::{Bundle, Page};
 use crate::features::notifications::{self, Content, Excerpt, FailureKind, Slots};
 use crate::features::paging::pages::UrgentState;
+use crate::features::paging::pages::wait::WaitCause;
 use crate::job_order::JobOrder;
 use crate::shared::Shared;
 use crate::store::{Reader, StoreError};
@@ -47,7 +48,7 @@ impl Rounds {
         let waits = shared.notifications().waits();
         let by_id: HashMap<_, _> = open
             .iter()
-            .map(|urgent_state| (&urgent_state.urgent.id, urgent_state))
+            .map(|urgent_state| (&urgent_state.wait.id, urgent_state))
             .collect();
         let open = Vec::from_iter(
             open.iter()
@@ -87,9 +88,10 @@ impl Rounds {
     }
 
     async fn send_pages(self, to: Device, bundle: Bundle, excerpts: Vec<Excerpt>) {
-        let registers = Vec::from_iter(excerpts.iter().map(|excerpt| {
-            Register::paged(&to.id, excerpt.room.clone(), &MessageKey::of(&excerpt.id))
-        }));
+        let registers =
+            Vec::from_iter(bundle.pages.iter().zip(&excerpts).map(|(page, excerpt)| {
+                Register::paged(&to.id, excerpt.room.clone(), &MessageKey::of(&page.id))
+            }));
         let shared = &self.shared;
         let result = self.send(&to, Content::Urgent(excerpts)).await;
         let waits = shared.notifications().waits();
@@ -189,7 +191,7 @@ fn paged_devices(shared: &Shared, urgent_state: &UrgentState) -> Vec<(Device, Ts
 
 fn bundles(open: &[Open<'_>]) -> BTreeMap<TargetId, (Device, Bundle)> {
     let mut bundles = BTreeMap::new();
-    for (UrgentState { urgent, .. }, devices) in open {
+    for (UrgentState { urgent, wait, .. }, devices) in open {
         for (device, from) in devices {
             let (_, bundle) = bundles.entry(device.id.clone()).or_insert_with(|| {
                 let is_mail = device.target.address.kind() == TargetKind::Mail;
@@ -203,10 +205,10 @@ fn bundles(open: &[Open<'_>]) -> BTreeMap<TargetId, (Device, Bundle)> {
                 )
             });
             bundle.pages.push(Page {
-                id: urgent.id.clone(),
-                since: urgent.since,
+                id: wait.id.clone(),
+                since: wait.since,
                 from: *from,
-                is_continued: urgent.cause.continued,
+                is_continued: urgent.cause.continued && wait.cause == WaitCause::Beginning,
             });
         }
     }
@@ -214,14 +216,13 @@ fn bundles(open: &[Open<'_>]) -> BTreeMap<TargetId, (Device, Bundle)> {
 }
 
 async fn hear_stored_progress(shared: &Shared, open: &[Open<'_>]) -> Result<(), StoreError> {
-    let pages = Vec::from_iter(
-        open.iter()
-            .flat_map(|(UrgentState { urgent, .. }, devices)| {
-                devices
-                    .iter()
-                    .map(|(device, _)| (urgent.id.clone(), urgent.room.clone(), device.clone()))
-            }),
-    );
+    let pages = Vec::from_iter(open.iter().flat_map(
+        |(UrgentState { urgent, wait, .. }, devices)| {
+            devices
+                .iter()
+                .map(|(device, _)| (wait.id.clone(), urgent.room.clone(), device.clone()))
+        },
+    ));
     if pages.is_empty() {
         return Ok(());
     }
@@ -272,12 +273,12 @@ fn alarm(
             .any(|(device, _)| pager.reaches(&device.id, waits, now));
         waits_for_round
             || pager
-                .news(&urgent.id)
+                .news(&urgent_state.wait.id)
                 .paged
                 .iter()
                 .any(|(_, progress)| progress.rounds > 0)
     };
-    let why = if !job_order.has_turn(urgent.since + patience, Default::default(), now) {
+    let why = if !job_order.has_turn(urgent_state.wait.since + patience, Default::default(), now) {
         return None;
     } else if devices.is_empty() {
         "they have no notification device, are banned, or have silenced it"

@@ -17,7 +17,7 @@ const UNANSWERED: &str = "unanswered";
 
 /// Call this when the page's first hour is over.
 pub(super) async fn report(shared: &Shared, urgent_state: &UrgentState) -> Result<(), Refusal> {
-    let end = end_of_first_hour(urgent_state.urgent.since, shared.notifications().waits());
+    let end = end_of_first_hour(urgent_state.wait.since, shared.notifications().waits());
     if is_unanswered(shared, urgent_state, end) {
         tell_room(shared, urgent_state).await?;
         tell_owners(shared, urgent_state, end).await?;
@@ -31,7 +31,7 @@ pub(super) async fn report_inherited_wait(
     urgent_state: &UrgentState,
 ) -> Result<(), Refusal> {
     let end = end_of_first_hour(
-        urgent_state.urgent.waiting_since(),
+        urgent_state.wait.unanswered_since,
         shared.notifications().waits(),
     );
     if is_unanswered(shared, urgent_state, end) {

@@ -87,10 +87,6 @@ impl<Notes: Default> Watchlist<Notes> {
         Some(&mut self.pages.get_mut(id)?.notes)
     }
 
-    pub(super) fn contains(&self, id: &MessageId) -> bool {
-        self.pages.contains_key(id)
-    }
-
     pub(super) fn is_at_rest(&self) -> bool {
         self.awake.is_empty()
     }
@@ -126,6 +122,9 @@ mod tests {
             since: Ts(number as i64),
             cause: PageCause::default(),
             resolved_at: None,
+            resolved_by: None,
+            deferrals: Vec::new(),
+            deliveries: Vec::new(),
         }
     }
 

@@ -91,6 +91,33 @@ impl<'a> Listing<'a> {
             .filter(|_| self.senders.contains(&firing.sender))
     }
 
+    /// Returns the name, labels and annotations of each alert for which the message pages, if the report has them all. The
+    /// message's text would not do, because it also lists the group's earlier alerts.
+    pub(super) fn subjects(&self, message: &Message) -> Option<Vec<String>> {
+        if self.report.left_out_firing() > 0 {
+            return None;
+        }
+        let paging = message
+            .records
+            .iter()
+            .filter(|record| message.pages_for(record));
+        paging
+            .map(|record| {
+                let alert = self.alert_for(&record.firing)?;
+                let labels = alert
+                    .labels
+                    .iter()
+                    .map(|(key, value)| format!("{key}={value}"));
+                let parts = labels.chain(alert.annotations.values().cloned());
+                Some(format!(
+                    "{} {}",
+                    self.report.name,
+                    Vec::from_iter(parts).join(" ")
+                ))
+            })
+            .collect()
+    }
+
     pub(super) fn fires(&self, alert: &Alert) -> bool {
         alert.is_firing() || self.stand_in == Some(&alert.key)
     }

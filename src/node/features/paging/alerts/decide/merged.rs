@@ -49,15 +49,16 @@ impl Draft {
         }
     }
 
-    /// Lets the acknowledgement of a page count for its twins: the open pages that have no other alerts.
+    /// Lets the acknowledgement of a page count for its twins: the open pages that have no other alerts. A snoozed twin
+    /// is left alone, or it would never ring again.
     pub(super) fn share_acknowledgements(&mut self) {
         let siblings = self.siblings();
         let is_live = |message: &Message| message.page.is_some() && message.over_since().is_none();
         for (index, message) in self.messages.iter().enumerate() {
-            let Some(post) = message
-                .shown()
-                .filter(|_| is_live(message) && message.acknowledged_by().is_none())
-            else {
+            let is_deferred = message.page.as_ref().is_some_and(|page| page.is_deferred);
+            let Some(post) = message.shown().filter(|_| {
+                is_live(message) && message.acknowledged_by().is_none() && !is_deferred
+            }) else {
                 continue;
             };
             let twins_of = |record: &Record| {

@@ -69,6 +69,8 @@ pub(super) enum PageChange {
         message: Nonce,
         text: String,
         alerts: usize,
+        /// See [`NewPage::subjects`](crate::features::paging::pages::beginning::NewPage::subjects).
+        subjects: Vec<String>,
         continued: bool,
     },
     /// The page's fact gets the group.
@@ -151,7 +153,7 @@ pub(super) fn decide(group: Group, reported: Option<&Reported<'_>>, now: Ts) -> 
         draft.resolve_expired();
     }
     draft.forget_old_records();
-    draft.begin_pages();
+    draft.begin_pages(listing.as_ref());
     draft.share_acknowledgements();
     for key @ (url, labels) in draft.outdated.keys() {
         let row =
@@ -286,7 +288,7 @@ impl Draft {
     }
 
     /// The oldest message goes first. All pages begin before any is resolved, so that they inherit the wait of those.
-    fn begin_pages(&mut self) {
+    fn begin_pages(&mut self, listing: Option<&Listing<'_>>) {
         let mut begun = Vec::new();
         for message in &self.messages {
             let (Some(post), None) = (message.shown(), message.over_since()) else {
@@ -307,6 +309,9 @@ impl Draft {
                     message: nonce,
                     text: post.text.clone(),
                     alerts,
+                    subjects: listing
+                        .and_then(|listing| listing.subjects(message))
+                        .unwrap_or_default(),
                 }),
                 Some(page) if !page.names_group && !message.records.is_empty() => {
                     begun.push(PageChange::Adopt { message: nonce });

@@ -130,6 +130,7 @@ impl Node {
                         since: now,
                         resolved_at: None,
                         acknowledged_by: None,
+                        is_deferred: false,
                         has_stopped: false,
                         names_group: true,
                     };
@@ -212,6 +213,7 @@ impl Node {
                 since: minute(0),
                 resolved_at: None,
                 acknowledged_by: None,
+                is_deferred: false,
                 has_stopped,
                 names_group: false,
             },

@@ -200,6 +200,7 @@ impl Source for StoredGroup {
                 .acknowledged_by
                 .clone()
                 .filter(|_| message.is_listed()),
+            is_deferred: false,
             has_stopped: false,
             names_group: true,
         }))

@@ -1,0 +1,120 @@
+//! The forms of a row in the list of pages. Each does what its request does.
+
+use chat_protocol::admin::FieldKind::{Person, Text};
+use chat_protocol::admin::{Action, Form};
+use chat_protocol::{Refusal, Uid, request};
+
+use super::page_list::{find, viewer};
+use crate::features::paging::pages::UrgentState;
+use crate::features::paging::requests::{acknowledging, deferring, messages};
+use crate::handler::admin::{Admin, Attempt, Outcome, invalid, report};
+use crate::handler::{RequestContext, RequestError};
+
+pub(super) fn forms(admin: &Admin<'_>, viewer: &Uid, page: &UrgentState) -> Vec<Form> {
+    let id = || page.urgent.id.to_string();
+    let mut forms = Vec::new();
+    if page.responders.may_acknowledge.contains(viewer) {
+        if page.acknowledged_by.is_none() {
+            forms.push(Form::new(
+                "Acknowledge",
+                &Action::AcknowledgePage { id: id() },
+            ));
+        }
+        let snooze = Action::SnoozePage {
+            id: id(),
+            until: "30m".to_owned(),
+        };
+        let until = Text
+            .field("until", "Ring again")
+            .hint("Such as 30m, 2h or 08:00");
+        forms.push(Form::new("Snooze", &snooze).with(until));
+        let others = page
+            .responders
+            .may_acknowledge
+            .iter()
+            .filter(|uid| *uid != viewer && admin.may_know(uid));
+        let mut names = Vec::from_iter(others.map(|uid| admin.person_label(uid)));
+        names.sort();
+        let hand_over = Action::HandOverPage {
+            id: id(),
+            person: String::new(),
+        };
+        forms.push(
+            Form::new("Hand over", &hand_over)
+                .with(Person.field("person", "Who takes over").choices(names)),
+        );
+    }
+    if admin
+        .shared
+        .paging()
+        .may_resolve(&page.urgent, &page.responders, viewer)
+    {
+        forms.push(Form::new("Resolve", &Action::ResolvePage { id: id() }));
+    }
+    forms
+}
+
+pub(crate) async fn acknowledge(attempt: &Attempt<'_>, id: &str) -> Outcome {
+    let id = Some(find(attempt.admin, id).await?.page.id);
+    acknowledging::acknowledge(session(attempt)?, request::Acknowledge { id })
+        .await
+        .map_err(refusal)?;
+    Ok(report("Acknowledged the page."))
+}
+
+pub(crate) async fn snooze(attempt: &Attempt<'_>, id: &str, until: &str) -> Outcome {
+    let admin = attempt.admin;
+    let id = find(admin, id).await?.page.id;
+    let until = deferring::parse_end(until, &admin.zone, admin.shared.now())
+        .map_err(attempt.in_field("until"))?;
+    admin
+        .shared
+        .paging()
+        .snooze(&id, viewer(admin)?, until)
+        .await?;
+    Ok(report(format!(
+        "Snoozed the page. Unless it ends, it rings again at {}.",
+        admin.format_time(until)
+    )))
+}
+
+pub(crate) async fn hand_over(attempt: &Attempt<'_>, id: &str, person: &str) -> Outcome {
+    let admin = attempt.admin;
+    let by = viewer(admin)?;
+    let id = find(admin, id).await?.page.id;
+    let to =
+        deferring::find_receiver(admin.shared, by, person).map_err(attempt.in_field("person"))?;
+    admin.shared.paging().hand_page_over(&id, by, &to).await?;
+    let name = admin.person_label(&to);
+    Ok(report(format!(
+        "Paged {name}. Without an answer, the page comes back to you."
+    )))
+}
+
+pub(crate) async fn resolve(attempt: &Attempt<'_>, id: &str) -> Outcome {
+    let id = find(attempt.admin, id).await?.page.id;
+    let request = request::Urgent {
+        id,
+        on: Some(false),
+        continued: None,
+    };
+    messages::change(session(attempt)?, request)
+        .await
+        .map_err(refusal)?;
+    Ok(report("Resolved the page."))
+}
+
+fn session<'a>(attempt: &Attempt<'a>) -> Result<&'a RequestContext, Refusal> {
+    attempt
+        .admin
+        .session
+        .ok_or_else(|| invalid("pages need your account"))
+}
+
+fn refusal(error: RequestError) -> Refusal {
+    match error {
+        RequestError::Refused(refusal) => refusal,
+        RequestError::Store(error) => error.into(),
+        RequestError::NotInRoom(_) => invalid("there is no such page"),
+    }
+}
