@@ -117,7 +117,7 @@ pub(super) fn view_images(state: &mut State, images: Vec<FileLink>) -> Outcome {
             "images are off here: start with --images blocks".to_owned()
         });
     }
-    let source = opening::viewed(state, images[0].key.message.id());
+    let source = opening::viewed(state, images[0].key.message.id()).map(Box::new);
     let list = match state.panel.take() {
         Some(Panel::Messages(list)) => Some(list),
         Some(_) | None => None,

@@ -84,7 +84,7 @@ impl Panel {
     /// Returns the message whose text, links or files the panel shows.
     pub(crate) fn viewed_mut(&mut self) -> Option<&mut ViewedMessage> {
         match self {
-            Panel::Image(viewer) => viewer.source.as_mut(),
+            Panel::Image(viewer) => viewer.source.as_deref_mut(),
             Panel::Text(view, _) => view.source.as_mut(),
             Panel::Links(links) => match &mut links.source {
                 LinkSource::Room(..) => None,

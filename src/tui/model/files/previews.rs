@@ -91,7 +91,7 @@ pub(crate) struct Previews {
 pub(crate) struct Viewer {
     pub images: Vec<FileLink>,
     pub at: usize,
-    pub source: Option<ViewedMessage>,
+    pub source: Option<Box<ViewedMessage>>,
     /// The list to return to.
     pub list: Option<Box<MessageList>>,
 }
