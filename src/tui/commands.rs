@@ -90,6 +90,7 @@ fn handle(state: &mut State, command: TerminalCommand, words: &str) -> Outcome {
         TerminalCommand::Resolve => attention::resolve(state, words),
         TerminalCommand::Pages => attention::pages(state, words),
         TerminalCommand::OnCall => crate::admin::open_shifts(state, words),
+        TerminalCommand::Pause => attention::pause(state, words),
         TerminalCommand::File => messages::file(state, words),
         TerminalCommand::Files => messages::files(state),
         TerminalCommand::Forward => messages::forward(state, words),

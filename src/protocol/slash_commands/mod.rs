@@ -36,6 +36,11 @@ impl SlashCommand {
         self.names[0]
     }
 
+    /// The help of the terminal client and the web app shows such a command only if the user searches for it.
+    pub fn is_administration(&self) -> bool {
+        self.section == "Administration and moderation"
+    }
+
     /// Returns the name and the arguments without a slash, such as `join ROOM`.
     pub fn usage(&self) -> String {
         match self.arguments {
@@ -75,6 +80,16 @@ mod tests {
             }
         }
         assert_eq!(TerminalCommand::find("settings"), None);
+    }
+
+    #[test]
+    fn the_table_begins_with_twenty_commands_and_sets_administration_apart() {
+        for rows in [TerminalCommand::ROWS, WebCommand::ROWS] {
+            let first = rows.iter().take_while(|row| row.section == "Every day");
+            assert_eq!(first.count(), 20);
+        }
+        assert!(TerminalCommand::Ban.row().is_administration());
+        assert!(!TerminalCommand::Admin.row().is_administration());
     }
 
     #[test]

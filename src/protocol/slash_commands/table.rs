@@ -9,7 +9,7 @@
 use super::{ANY_WORDS, SlashCommand};
 
 slash_commands! {
-    "Basics" {
+    "Every day" {
         Msg ["msg", "query", "q", "m", "dm"] "NAME[,NAME…] [TEXT]", ANY_WORDS, "direct message to one person, to several, or to yourself"
             => terminal {}
                web {}
@@ -33,11 +33,48 @@ slash_commands! {
         // The terminal client and the web app load older messages when the user scrolls.
         History ["history"] "[N|more]", 1, "the newest messages again; more shows older ones"
             => telnet {} irc { arguments: "ROOM|NICK [NUMBER|more]" };
+        Mentions ["mentions"] "", 0, "mentions and replies in all rooms"
+            => terminal {} web {};
+        Threads ["threads"] "", 0, "the threads that you follow"
+            => terminal {} web {};
+        Reply ["reply", "r"] "TEXT", ANY_WORDS, "reply to the marked message, or to the newest of somebody else"
+            => terminal {} web { help: "reply to the newest message of somebody else" };
+        Edit ["edit", "e"] "[TEXT]", ANY_WORDS, "edit your last message"
+            => terminal {} web {};
+        Pins ["pins"] "", 0, "pinned messages of this room"
+            => terminal {}
+               web {}
+               telnet {}
+               irc { arguments: "ROOM|NICK", help: "pinned messages of a room or conversation" };
+        Remind ["remind"] "WHEN [TEXT]", ANY_WORDS, "be reminded of the text, or of the newest message: 30m, in 2 hours, 14:00, tomorrow or monday 09:00"
+            => terminal {} web {};
+        Saved ["saved"] "", 0, "your saved messages and reminders"
+            => terminal {} web {};
+        Urgent ["page", "urgent"] "TEXT", ANY_WORDS, "page the mentioned people repeatedly, until one acknowledges"
+            => terminal {} web {} telnet {} irc { arguments: "ROOM|NICK TEXT" };
+        Ack ["ack"] "[WORDS|all] [TIME|@NAME]", ANY_WORDS, "acknowledge the page that is shown, the one with these words, or all; 30m or 08:00 snoozes it until then; @NAME hands it over"
+            => terminal {}
+               web {}
+               telnet { help: "acknowledge or snooze (30m) a page, or hand it over; /resolve [WORDS] ends one, /pages [WORDS] lists them" }
+               irc { help: "acknowledge the page that was shown last, the one with these words, or all; 30m or 08:00 snoozes it until then; @NAME hands it over" };
+        Resolve ["resolve"] "[WORDS]", ANY_WORDS, "resolve the page that you have sent or acknowledged, or the one with these words"
+            => terminal {} web {} telnet { has_line_in_help: false } irc {};
+        Pages ["pages"] "[WORDS]", ANY_WORDS, "the list of pages: their state, who took them and when; filters: state: since:"
+            => terminal {}
+               web {}
+               telnet { has_line_in_help: false, help: "list the open and the acknowledged pages" }
+               irc { help: "list the open and the acknowledged pages" };
+        OnCall ["oncall"] "[WORDS]", ANY_WORDS, "the on-call schedule, with its rotations and escalations; cover (override, swap) a shift"
+            => terminal {} web { arguments: "", words_max: 0 };
+        Pause ["pause"] "APP TIME|off [WORDS]", ANY_WORDS, "maintenance: an app's alerts, or those with these words, page nobody for 2h or until 23:30; off ends the pause"
+            => terminal {} web {};
+        Status ["status"] "[--for WHEN] [TEXT]", ANY_WORDS, "show or set your status, with --for until that time; - clears it"
+            => terminal {} web {};
+        Dnd ["dnd"] "[1h|off]", ANY_WORDS, "do not disturb: pause (snooze) notifications on all your devices"
+            => terminal {} web {};
     }
 
     "Catching up" {
-        Mentions ["mentions"] "", 0, "mentions and replies in all rooms"
-            => terminal {} web {};
         Next ["next"] "", 0, "next unread room or thread, mentions first"
             => terminal {} web {};
         Read ["read"] "[ROOM]", 1, "mark a room as read"
@@ -49,14 +86,10 @@ slash_commands! {
     }
 
     "Messages, files, threads and pins" {
-        Reply ["reply", "r"] "TEXT", ANY_WORDS, "reply to the marked message, or to the newest of somebody else"
-            => terminal {} web { help: "reply to the newest message of somebody else" };
         Also ["also"] "[TEXT]", ANY_WORDS, "reply, and also send the reply to the room; without a text, your last reply"
             => terminal {} web {};
         Thread ["thread"] "", 0, "open the newest thread"
             => terminal {} web { help: "open the newest message's thread" };
-        Threads ["threads"] "", 0, "the threads that you follow"
-            => terminal {} web {};
         Follow ["follow"] "", 0, "follow this thread: each reply notifies you"
             => terminal {} web {};
         Unfollow ["unfollow"] "", 0, "stop following this thread"
@@ -65,25 +98,10 @@ slash_commands! {
             => terminal {} web {};
         React ["react"] "EMOJI", ANY_WORDS, "react to the newest message, or remove your reaction"
             => terminal {} web {};
-        Edit ["edit", "e"] "[TEXT]", ANY_WORDS, "edit your last message"
-            => terminal {} web {};
         Delete ["delete"] "[NAME]", 1, "delete your last message, or a person's"
             => terminal {} web {};
         Me ["me"] "TEXT", ANY_WORDS, "say what you are doing, in italics"
             => terminal {} web {} telnet {};
-        Urgent ["urgent"] "TEXT", ANY_WORDS, "page the mentioned people repeatedly, until one acknowledges"
-            => terminal {} web {} telnet {} irc { arguments: "ROOM|NICK TEXT" };
-        Ack ["ack"] "[WORDS|all]", ANY_WORDS, "acknowledge the page that is shown, the one with these words, or all"
-            => terminal {}
-               web {}
-               telnet { help: "acknowledge the last page, or the one with these words; /resolve [WORDS] ends one, /pages [WORDS] lists them" }
-               irc { help: "acknowledge the page that was shown last, the one with these words, or all" };
-        Resolve ["resolve"] "[WORDS]", ANY_WORDS, "resolve the page that you have sent or acknowledged, or the one with these words"
-            => terminal {} web {} telnet { has_line_in_help: false } irc {};
-        Pages ["pages"] "[WORDS]", ANY_WORDS, "list the open and the acknowledged pages"
-            => terminal {} web {} telnet { has_line_in_help: false } irc {};
-        OnCall ["oncall"] "[WORDS]", ANY_WORDS, "the on-call schedule, with its rotations and escalations; cover (override, swap) a shift"
-            => terminal {} web { arguments: "", words_max: 0 };
         // The web app cannot read a path. There, the paper clip, pasting and dropping attach files.
         File ["file", "attach", "upload"] "PATH", ANY_WORDS, "attach a file to your next message"
             => terminal {};
@@ -95,22 +113,13 @@ slash_commands! {
             => terminal {} web {};
         Unpin ["unpin"] "", 0, "unpin the newest pinned message"
             => terminal {} web {};
-        Pins ["pins"] "", 0, "pinned messages of this room"
-            => terminal {}
-               web {}
-               telnet {}
-               irc { arguments: "ROOM|NICK", help: "pinned messages of a room or conversation" };
         Save ["save"] "", 0, "save the newest message for later, or unsave it"
-            => terminal {} web {};
-        Remind ["remind"] "WHEN [TEXT]", ANY_WORDS, "be reminded of the text, or of the newest message: 30m, in 2 hours, 14:00, tomorrow or monday 09:00"
-            => terminal {} web {};
-        Saved ["saved"] "", 0, "your saved messages and reminders"
             => terminal {} web {};
         Lost ["lost"] "[resend|dismiss]", 1, "the messages that a restore from a backup has lost; send yours again"
             => terminal {} web {};
         Link ["link"] "", 0, "copy a link (URL) to the newest message"
             => terminal {} web {};
-        Open ["open"] "[LINK]", 1, "go to the message that a link leads to"
+        Open ["open"] "[LINK|ID]", 1, "go to the message that a link leads to, or that has this ID"
             => terminal {} web {};
         Resend ["resend"] "", 0, "send failed messages again"
             => terminal {} web {};
@@ -127,8 +136,7 @@ slash_commands! {
         Whois ["whois", "whowas"] "NAME", 1, "show a person's profile"
             => terminal {} web {};
         Invite ["invite"] "[NAME…|ROOM…]", ANY_WORDS, "bring people into this room; with rooms or nothing: an invitation to the chat; add external [until DATE] for an outsider"
-            => terminal {}
-               web { arguments: "[NAME…]", help: "bring people into this room; without names, invite somebody new; ROOM… external [until DATE] for an outsider" };
+            => terminal {} web {};
         Group ["group"] "[NAME [PERSON…|off]]", ANY_WORDS, "groups such as @oncall; for administrators: create one or set its people; off deletes it"
             => terminal {} web {} telnet {} irc { arguments: "[NAME NICK…|NAME off]" };
         Ignore ["ignore"] "[NAME]", 1, "hide a person's messages, or show them again"
@@ -158,8 +166,6 @@ slash_commands! {
     }
 
     "Status, notifications and looks" {
-        Status ["status"] "[--for WHEN] [TEXT]", ANY_WORDS, "show or set your status, with --for until that time; - clears it"
-            => terminal {} web {};
         FullName ["fullname"] "[TEXT]", ANY_WORDS, "show or set your full name; - clears it"
             => terminal {} web {};
         Picture ["picture"] "[PATH|off]", ANY_WORDS, "set or remove your profile picture"
@@ -169,8 +175,6 @@ slash_commands! {
         Back ["back"] "", 0, "clear your away status"
             => terminal {} web {} telnet { has_line_in_help: false };
         Notify ["notify"] "[all|mentions|none]", ANY_WORDS, "show notification settings and phones, or set this room's level; words WORD…: keywords that highlight and notify; ntfy URL, mail ADDRESS: push and pages on your phone; test; only-urgent NUMBER on|off: only pages go to that phone; names on|off: your name without @ notifies you; urgent on|off, alarms on|off: these notify in quiet hours"
-            => terminal {} web {};
-        Dnd ["dnd"] "[1h|off]", ANY_WORDS, "do not disturb: pause (snooze) notifications on all your devices"
             => terminal {} web {};
         Favourite ["favourite", "star"] "[ROOM]", 1, "add a room to your favourites, or remove it"
             => terminal {} web {};
@@ -230,16 +234,17 @@ slash_commands! {
             => terminal {} web {};
     }
 
-    "Apps and webhooks" {
+    "Apps, webhooks and administration" {
         App ["app", "apps"] "[NAME ROOM…]", ANY_WORDS, "list your apps, or create a token with which a script sends to these rooms; --read creates a bot, /app NAME off revokes it"
             => terminal {} web {};
         Hook ["hook", "webhook"] "NAME", 1, "a webhook: a URL with which other tools post to this room"
             => terminal {} web {};
-    }
-
-    "Administration and moderation" {
         Admin ["admin", "administration"] "[LIST]", ANY_WORDS, "administration: people, invitations, rooms, groups, apps, audit log, team and status"
             => terminal {} web {};
+    }
+
+    // The terminal client and the web app list these commands only for a search, because /admin offers the same.
+    "Administration and moderation" {
         Silence ["silence"] "NAME MINUTES [REASON]", ANY_WORDS, "for moderators: stop somebody from writing; 0 minutes undoes it"
             => terminal {} web {} irc { arguments: "NICK MINUTES [ROOM] [REASON]" };
         Private ["private"] "[NAME…]", ANY_WORDS, "for administrators: make this public room private for these people"

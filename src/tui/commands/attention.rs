@@ -118,6 +118,21 @@ pub(super) fn pages(state: &mut State, words: &str) -> Outcome {
     Ok(())
 }
 
+pub(super) fn pause(state: &mut State, arguments: &str) -> Outcome {
+    let (name, rest) = split_word(arguments);
+    let (until, matching) = split_word(rest);
+    if until.is_empty() {
+        return reject("/pause APP 2h pauses an app's alerts, and /pause APP off ends the pause");
+    }
+    let action = Action::PauseApp {
+        name: name.trim_start_matches('@').to_owned(),
+        until: until.to_owned(),
+        from: String::new(),
+        matching: matching.to_owned(),
+    };
+    admin::change(state, action)
+}
+
 /// Returns the selected or answered message, if it is an unresolved page. A remark such as "fixed" is then about that one.
 fn picked_page(state: &State) -> Result<Option<&UrgentMessage>, String> {
     let page = picked(state)?.and_then(|id| state.urgent_message(&id));

@@ -8,34 +8,37 @@ export type CommandName =
   | "rooms"
   | "search"
   | "mentions"
-  | "next"
-  | "read"
-  | "readall"
-  | "unread"
-  | "reply"
-  | "also"
-  | "thread"
   | "threads"
-  | "follow"
-  | "unfollow"
-  | "replies"
-  | "react"
+  | "reply"
   | "edit"
-  | "delete"
-  | "me"
-  | "urgent"
+  | "pins"
+  | "remind"
+  | "saved"
+  | "page"
   | "ack"
   | "resolve"
   | "pages"
   | "oncall"
+  | "pause"
+  | "status"
+  | "dnd"
+  | "next"
+  | "read"
+  | "readall"
+  | "unread"
+  | "also"
+  | "thread"
+  | "follow"
+  | "unfollow"
+  | "replies"
+  | "react"
+  | "delete"
+  | "me"
   | "files"
   | "forward"
   | "pin"
   | "unpin"
-  | "pins"
   | "save"
-  | "remind"
-  | "saved"
   | "lost"
   | "link"
   | "open"
@@ -54,13 +57,11 @@ export type CommandName =
   | "room"
   | "remove"
   | "retain"
-  | "status"
   | "fullname"
   | "picture"
   | "away"
   | "back"
   | "notify"
-  | "dnd"
   | "favourite"
   | "mute"
   | "quiet"
@@ -111,34 +112,37 @@ export const COMMANDS: Command[] = [
   { names: ["rooms","list"], wordsMax: 0 },
   { names: ["search","find","s","lastlog"], wordsMax: Infinity },
   { names: ["mentions"], wordsMax: 0 },
-  { names: ["next"], wordsMax: 0 },
-  { names: ["read"], wordsMax: 1 },
-  { names: ["readall"], wordsMax: 0 },
-  { names: ["unread"], wordsMax: 0 },
-  { names: ["reply","r"], wordsMax: Infinity },
-  { names: ["also"], wordsMax: Infinity },
-  { names: ["thread"], wordsMax: 0 },
   { names: ["threads"], wordsMax: 0 },
-  { names: ["follow"], wordsMax: 0 },
-  { names: ["unfollow"], wordsMax: 0 },
-  { names: ["replies"], wordsMax: 1 },
-  { names: ["react"], wordsMax: Infinity },
+  { names: ["reply","r"], wordsMax: Infinity },
   { names: ["edit","e"], wordsMax: Infinity },
-  { names: ["delete"], wordsMax: 1 },
-  { names: ["me"], wordsMax: Infinity },
-  { names: ["urgent"], wordsMax: Infinity },
+  { names: ["pins"], wordsMax: 0 },
+  { names: ["remind"], wordsMax: Infinity },
+  { names: ["saved"], wordsMax: 0 },
+  { names: ["page","urgent"], wordsMax: Infinity },
   { names: ["ack"], wordsMax: Infinity },
   { names: ["resolve"], wordsMax: Infinity },
   { names: ["pages"], wordsMax: Infinity },
   { names: ["oncall"], wordsMax: 0 },
+  { names: ["pause"], wordsMax: Infinity },
+  { names: ["status"], wordsMax: Infinity },
+  { names: ["dnd"], wordsMax: Infinity },
+  { names: ["next"], wordsMax: 0 },
+  { names: ["read"], wordsMax: 1 },
+  { names: ["readall"], wordsMax: 0 },
+  { names: ["unread"], wordsMax: 0 },
+  { names: ["also"], wordsMax: Infinity },
+  { names: ["thread"], wordsMax: 0 },
+  { names: ["follow"], wordsMax: 0 },
+  { names: ["unfollow"], wordsMax: 0 },
+  { names: ["replies"], wordsMax: 1 },
+  { names: ["react"], wordsMax: Infinity },
+  { names: ["delete"], wordsMax: 1 },
+  { names: ["me"], wordsMax: Infinity },
   { names: ["files"], wordsMax: 0 },
   { names: ["forward"], wordsMax: 1 },
   { names: ["pin"], wordsMax: 0 },
   { names: ["unpin"], wordsMax: 0 },
-  { names: ["pins"], wordsMax: 0 },
   { names: ["save"], wordsMax: 0 },
-  { names: ["remind"], wordsMax: Infinity },
-  { names: ["saved"], wordsMax: 0 },
   { names: ["lost"], wordsMax: 1 },
   { names: ["link"], wordsMax: 0 },
   { names: ["open"], wordsMax: 1 },
@@ -157,13 +161,11 @@ export const COMMANDS: Command[] = [
   { names: ["room"], wordsMax: Infinity },
   { names: ["remove"], wordsMax: 1 },
   { names: ["retain","retention"], wordsMax: Infinity },
-  { names: ["status"], wordsMax: Infinity },
   { names: ["fullname"], wordsMax: Infinity },
   { names: ["picture"], wordsMax: 1 },
   { names: ["away"], wordsMax: 0 },
   { names: ["back"], wordsMax: 0 },
   { names: ["notify"], wordsMax: Infinity },
-  { names: ["dnd"], wordsMax: Infinity },
   { names: ["favourite","star"], wordsMax: 1 },
   { names: ["mute"], wordsMax: Infinity },
   { names: ["quiet"], wordsMax: Infinity },
