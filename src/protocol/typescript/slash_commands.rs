@@ -46,7 +46,8 @@ pub(super) fn help() -> String {
         "\
 export type CommandHelp = [name: string, args: string, does: string];
 
-export const COMMAND_GROUPS: {{ title: string; commands: CommandHelp[] }}[] = [
+/** The help shows a group with `isAdministration` only if the user searches. */
+export const COMMAND_GROUPS: {{ title: string; isAdministration?: true; commands: CommandHelp[] }}[] = [
 {groups}];
 "
     )
@@ -57,5 +58,10 @@ fn group(rows: &[SlashCommand]) -> String {
     let line =
         |row: &SlashCommand| format!("    {},\n", json!([row.name(), row.arguments, row.help]));
     let commands = String::from_iter(rows.iter().map(line));
-    format!("  {{ title: {title}, commands: [\n{commands}  ] }},\n")
+    let flag = if rows[0].is_administration() {
+        " isAdministration: true,"
+    } else {
+        ""
+    };
+    format!("  {{ title: {title},{flag} commands: [\n{commands}  ] }},\n")
 }
