@@ -12,7 +12,7 @@ use chat_protocol::{Ts, request};
 use crossterm::event::{KeyCode, KeyEvent};
 
 use super::input::keys::{Action, MonitorAction};
-use super::model::monitor::{Detail, List, NOT_ADMIN_TEXT};
+use super::model::monitor::{Detail, List, NOT_ADMIN_TEXT, may_watch};
 use super::model::state::{ConnectionState, State};
 use super::view::monitor::detail;
 use crate::model::state::asking::{Failure, Topic};
@@ -30,7 +30,7 @@ const PAGE_ROWS: usize = 10;
 
 /// Opens or closes the monitoring pane. Users who may not see it get an explanation.
 pub fn toggle(state: &mut State) {
-    let may = state.me.as_ref().is_none_or(|me| me.admin);
+    let may = state.me.is_none() || may_watch(state);
     if !state.monitor.open && state.is_online() && !may {
         state.show_flash(if state.rank >= Rank::Administrator {
 "/health shows the servers' state; for the monitor, run chat-tui --monitor on a server, as the user who runs the node"
@@ -45,8 +45,7 @@ NOT_ADMIN_TEXT
 
 /// Subscribes to the nodes' statistics while the pane is open, and unsubscribes when it is closed.
 pub fn update_subscription(state: &mut State) {
-    let may = state.me.as_ref().is_some_and(|me| me.admin);
-    let wanted = state.monitor.open && state.is_online() && may;
+    let wanted = state.monitor.open && state.is_online() && may_watch(state);
     if wanted
         && state
             .monitor

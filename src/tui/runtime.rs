@@ -479,7 +479,7 @@ fn connect(config: &mut Config) -> (Handle, mpsc::Receiver<ClientEvent>) {
         token: config.token.clone(),
         take_suggestion: false,
         admin: config.admin.clone(),
-        stays_here: config.monitor,
+        stays_here: config.monitor && !config.admin.is_empty(),
     };
     Client::prepare(
         options,

@@ -133,6 +133,23 @@ async fn on_a_laptop_the_monitor_uses_the_saved_sign_in_which_must_be_an_owners(
     monitor_as("bo").assert_error(1, &["owners and operators", "bo is neither"]);
 }
 
+#[tokio::test]
+async fn an_owner_sees_the_pane_on_her_laptop() {
+    let builder = ChatBuilder::default().bridge(&[]).owner("olga", &[]);
+    let (chat, [_olga]) = builder.start_with_people().await;
+    let laptop = Workspace::new();
+    let login = ["login", &chat.url(), "--name", "olga"];
+    laptop.run_with("chat", &login, PASSWORD).assert_success();
+    let state = laptop.path(".local/state");
+    let variables = [
+        ("USER", "alice"),
+        ("XDG_STATE_HOME", state.to_str().unwrap()),
+    ];
+    let home = HomeDir::new();
+    let mut terminal = Terminal::run(&home, &["--monitor".to_owned()], (80, 24), &variables);
+    terminal.wait_for_text("1 up");
+}
+
 #[test]
 fn a_refused_pane_says_why_and_exits() {
     let space = Workspace::new();

@@ -10,15 +10,23 @@ pub(crate) mod machines;
 pub mod report;
 
 use chat_protocol::Ts;
+use chat_protocol::fact::Rank;
 
 use self::cluster::Cluster;
 use self::columns::{LINKS, LinkRow, ROOMS, RoomRow, Sort};
 use self::events::ClusterEvent;
 use self::machines::{MACHINES, MachineRow, machines};
+use super::state::State;
 
 /// The text for users who may not see the nodes' statistics.
 pub const NOT_ADMIN_TEXT: &str = "the monitoring pane is for operators: on a node's own machine, as the user \
      who runs the node, run chat-tui --monitor";
+
+/// Returns whether the user is the node's operator, or an owner. A visitor over SSH has no monitoring pane.
+pub(crate) fn may_watch(state: &State) -> bool {
+    let is_operator = state.me.as_ref().is_some_and(|me| me.admin);
+    is_operator || (state.rank == Rank::Owner && !state.ssh.is_in_use)
+}
 
 /// The state of the monitoring pane.
 #[derive(Clone, Debug, Default)]

@@ -16,7 +16,7 @@ use super::drawing::draw_lines;
 use crate::input::keys::{Action, MonitorAction};
 use crate::layout::split_rows;
 use crate::model::monitor::alarms::with_advice;
-use crate::model::monitor::{List, NOT_ADMIN_TEXT};
+use crate::model::monitor::{List, NOT_ADMIN_TEXT, may_watch};
 use crate::model::state::{ConnectionState, State, flash};
 use crate::text::sanitize::{truncate, width};
 use crate::text::theme::Theme;
@@ -93,7 +93,7 @@ fn missing_reason(state: &State) -> Option<String> {
         // Keep showing the last statistics, even if they came before a reconnect. The pane marks them as stale.
         return None;
     }
-    if state.is_online() && state.me.as_ref().is_some_and(|me| !me.admin) {
+    if state.is_online() && state.me.is_some() && !may_watch(state) {
         let node = match &state.connection.status {
             ConnectionState::Online { node, .. } => node.as_str(),
             ConnectionState::NeedsName
