@@ -47,5 +47,5 @@ test("the composer says that a mentioned person cannot read the room, a manager 
   server.say({ type: "user_leave", room: "&leads", user: DORA.name, uid: DORA.uid, reason: "quit", total: 1 });
   await expect(notices).toHaveText(["olga is a member now · dora went offline"], { useInnerText: true });
   await room_link(page, "lobby").click();
-  await expect(notices).toHaveText(["olga came online"], { useInnerText: true });
+  await expect(notices).toHaveText(["olga joined"], { useInnerText: true });
 });

@@ -11,16 +11,16 @@ describe("the notices of who has joined and left", () => {
   test("what happened last stands at the end", () => {
     const doraLeft = change("dora", "left");
     const olgaJoined = change("olga", "online");
-    expect(describeChanges([doraLeft, olgaJoined])).toBe("dora left · olga came online");
-    expect(describeChanges([olgaJoined, doraLeft])).toBe("olga came online · dora left");
+    expect(describeChanges([doraLeft, olgaJoined])).toBe("dora left · olga joined");
+    expect(describeChanges([olgaJoined, doraLeft])).toBe("olga joined · dora left");
     expect(describeChanges([doraLeft, olgaJoined, change("emil", "left")])).toBe(
-      "olga came online · dora and emil left",
+      "olga joined · dora and emil left",
     );
   });
 
   test("guests come online and go offline", () => {
     expect(describeChanges([change("dora", "offline"), change("olga", "online")])).toBe(
-      "dora went offline · olga came online",
+      "dora went offline · olga joined",
     );
   });
 
@@ -34,6 +34,6 @@ describe("the notices of who has joined and left", () => {
 
   test("of many people, five are named", () => {
     const changes = ["a", "b", "c", "d", "e", "f", "g"].map((name) => change(name, "online"));
-    expect(describeChanges(changes)).toBe("a, b, c, d, e and 2 more came online");
+    expect(describeChanges(changes)).toBe("a, b, c, d, e and 2 more joined");
   });
 });

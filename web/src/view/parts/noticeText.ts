@@ -10,14 +10,15 @@ type Kind = PresenceChange["kind"];
 type Words = Record<Kind, [one: string, many?: string]>;
 
 const WORDS: Words = {
-  online: ["came online"],
+  // The node sends the same frame when somebody connects, and when they first enter the room.
+  online: ["joined"],
   offline: ["went offline"],
   left: ["left"],
   added: ["is a member now", "are members now"],
   removed: ["is not a member any more", "are not members any more"],
 };
 
-/** Groups people by kind of change, as in "ann and bob came online · carol left". The most recent kind comes last. */
+/** Groups people by kind of change, as in "ann and bob joined · carol left". The most recent kind comes last. */
 export function describeChanges(changes: PresenceChange[]): string {
   const namesByKind = new Map<Kind, string[]>();
   for (const { kind, user } of changes) {
