@@ -122,7 +122,7 @@ test("the button of a pushed page acknowledges it without opening the app", asyn
     globalThis.dispatchEvent(click);
     return notification.actions.map(({ title }) => title);
   });
-  assert.deepEqual(buttons, ["Acknowledge"]);
+  assert.deepEqual(buttons, ["Acknowledge", "30 min"]);
   const acknowledged_by = async () => (await bob.ask({ type: "urgent_messages" })).messages[0].acknowledged_by?.name;
   await expect.poll(acknowledged_by).toBe("ann");
   await worker.shows([]);

@@ -1,5 +1,6 @@
 // The service worker. It keeps a copy of the web app for starts without a network, shows pushed notifications, opens
-// their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
+// their rooms, acknowledges or snoozes their pages, and replaces a subscription that the browser has lost. It stores no
+// messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
 const BUILD = { hash: "", script: "", assets: [] };
@@ -33,6 +34,11 @@ const RENEW_TIMEOUT_MS = 6000;
 /** A bridge waits 12 s for a node, and a browser may first try a dead machine. */
 const ACK_TIMEOUT_MS = 25_000;
 
+/** A notification's buttons. Each posts the notification's token to the bridge's path that its `action` names. */
+const ACKNOWLEDGE = { action: "ack", title: "Acknowledge" };
+const SNOOZE = { action: "snooze", title: "30 min" };
+const FAILURE_TITLES = { ack: "Not acknowledged", snooze: "Not snoozed" };
+
 addEventListener("install", (event) => event.waitUntil(saveCopy().then(() => skipWaiting())));
 
 // The tab of a first visit gets its further parts from the copy too.
@@ -59,7 +65,9 @@ addEventListener("pushsubscriptionchange", (event) => event.waitUntil(keepSubscr
 addEventListener("notificationclick", (event) => {
   event.notification.close();
   const { room = "", ack = "" } = event.notification.data ?? {};
-  event.waitUntil(event.action === "ack" ? acknowledge(room, ack) : openRoom(room, ack));
+  event.waitUntil(
+    event.action in FAILURE_TITLES ? pressButton(event.action, room, ack) : openRoom(room, ack),
+  );
 });
 
 /** Saves the whole web app or fails, in which case the browser keeps the previous worker and tries again later. */
@@ -179,17 +187,22 @@ async function replaceNotification({
     ...(requireInteraction && { requireInteraction }),
     silent,
     icon,
-    ...(ack && { actions: [{ action: "ack", title: "Acknowledge" }] }),
+    ...(ack && { actions: hasPages(ack) ? [ACKNOWLEDGE, SNOOZE] : [ACKNOWLEDGE] }),
     data: { room, isPushed: true, ...(ack && { ack }) },
   });
 }
 
-/** After a failure, a new notification says so and has the button again. */
-async function acknowledge(room, ack) {
+/** A token is `UID.DEVICE.SENT.PAGES.MAC`, and that of a test has no pages. */
+function hasPages(token) {
+  return Boolean(token.split(".")[3]);
+}
+
+/** After a failure, a new notification says so and has the buttons again. */
+async function pressButton(action, room, ack) {
   let body = "The chat cannot be reached.";
   try {
     const signal = AbortSignal.timeout(ACK_TIMEOUT_MS);
-    const answer = await fetch(new URL("ack", WEB_URL), {
+    const answer = await fetch(new URL(action, WEB_URL), {
       method: "POST",
       body: ack,
       redirect: "error",
@@ -199,11 +212,13 @@ async function acknowledge(room, ack) {
     const isOfBridge = answer.headers.get("content-type")?.startsWith("text/plain");
     if (isOfBridge && answer.ok) return;
     body = isOfBridge ? await answer.text() : `The server has answered with status ${answer.status}.`;
+    if (action === "snooze" && [404, 405].includes(answer.status))
+      body = "The server is too old for this: it needs an upgrade.";
   } catch {
     // The notification has the reason.
   }
   await showPush({
-    title: "Not acknowledged",
+    title: FAILURE_TITLES[action],
     body,
     tag: "ack failed",
     room,

@@ -1,6 +1,6 @@
 /**
- * The token in a notification's link, which acknowledges its pages without a sign-in. Opening the link only shows a
- * button, because mail scanners and previews open links too.
+ * The token in a notification's link, which acknowledges or snoozes its pages without a sign-in. Opening the link only
+ * shows buttons, because mail scanners and previews open links too.
  */
 import { createSignal } from "solid-js";
 import { asSentence } from "../text/sentence";
@@ -12,6 +12,11 @@ const STORAGE_KEY = `${NAMESPACE}ack`;
 
 /** A bridge waits 12 s for a node. */
 const ANSWER_WAIT_MS = 15_000;
+
+/** The bridge's paths that take a token. */
+export type LinkAction = "ack" | "snooze";
+
+const FAILURES = { ack: "Not acknowledged.", snooze: "Not snoozed." };
 
 interface AckResult {
   /** After `failed`, another attempt may succeed. */
@@ -56,21 +61,30 @@ export function forgetAckLink(): void {
   keepAckToken("");
 }
 
-export async function acknowledgeByLink(): Promise<void> {
+/** A token is `UID.DEVICE.SENT.PAGES.MAC`, and that of a test has no pages. */
+export function linkHasPages(): boolean {
+  return Boolean(token().split(".")[3]);
+}
+
+export async function answerByLink(action: LinkAction): Promise<void> {
   const sent = token();
-  const answer = await sendAckToken(sent);
+  const answer = await sendAckToken(action, sent);
   // The user may have opened the next notification meanwhile.
   if (token() !== sent && token() !== "") return;
-  if (answer.outcome !== "failed") forgetAckLink();
-  setResult(answer);
+  const isDone = answer.outcome === "done";
+  // A page that cannot be snoozed can still be acknowledged.
+  if (isDone || (answer.outcome === "refused" && action === "ack")) forgetAckLink();
+  setResult(isDone ? answer : { ...answer, text: `${FAILURES[action]} ${answer.text}` });
 }
 
 /** Sends the token to a bridge that has a node. */
-async function sendAckToken(sent: string): Promise<AckResult> {
+async function sendAckToken(action: LinkAction, sent: string): Promise<AckResult> {
   try {
-    const url = urlAt((await findBridge()) ?? HOME, "ack");
+    const url = urlAt((await findBridge()) ?? HOME, action);
     const signal = AbortSignal.timeout(ANSWER_WAIT_MS);
     const response = await fetch(url, { method: "POST", body: sent, redirect: "error", signal });
+    if (action === "snooze" && [404, 405].includes(response.status))
+      return { outcome: "failed", text: "The server is too old for this: it needs an upgrade." };
     // A proxy may answer with its own page, even with status 200.
     if (!response.headers.get("content-type")?.startsWith("text/plain"))
       return { outcome: "failed", text: `The server has answered with status ${response.status}.` };

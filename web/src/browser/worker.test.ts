@@ -8,9 +8,16 @@ import { TestBrowser } from "./testBrowser";
 
 const SOURCE = readFileSync(new URL("../../public/notify.js", import.meta.url), "utf8");
 
-function startWorker({ copy, locks }: { copy?: object; locks?: object } = {}) {
+const PAGE_TOKEN = "uid.device.1.PAGE.mac";
+const TEST_TOKEN = "uid.device.1..mac";
+
+function startWorker({ copy, locks, answer }: { copy?: object; locks?: object; answer?: Response } = {}) {
   const listeners = new Map<string, (event: object) => void>();
   const titles: string[] = [];
+  const buttons: string[][] = [];
+  const fetch = vi.fn(
+    async (..._request: unknown[]) => answer ?? Response.json({ type: "error", code: "bad_token" }),
+  );
   const setAppBadge = vi.fn(async (..._count: number[]) => undefined);
   const subscribe = vi.fn(async () => ({ toJSON: () => ({ endpoint: "new", keys: {} }) }));
   runInNewContext(SOURCE, {
@@ -21,17 +28,25 @@ function startWorker({ copy, locks }: { copy?: object; locks?: object } = {}) {
     setTimeout: (act: () => void) => act(),
     navigator: { setAppBadge, locks },
     caches: { match: async () => copy && Response.json(copy) },
-    fetch: async () => Response.json({ type: "error", code: "bad_token" }),
+    fetch,
     registration: {
       pushManager: { getSubscription: async () => null, subscribe },
       getNotifications: async () => [],
-      showNotification: async (title: string) => void titles.push(title),
+      showNotification: async (title: string, { actions = [] }: { actions?: { title: string }[] }) => {
+        titles.push(title);
+        buttons.push(actions.map((action) => action.title));
+      },
     },
   });
   const fire = (type: string, fields = {}) =>
     new Promise((waitUntil) => listeners.get(type)?.({ ...fields, waitUntil }));
   const push = (payload: object) => fire("push", { data: { json: () => payload } });
-  return { titles, setAppBadge, subscribe, fire, push };
+  const press = (action: string) =>
+    fire("notificationclick", {
+      action,
+      notification: { close: () => undefined, data: { ack: PAGE_TOKEN } },
+    });
+  return { titles, buttons, fetch, press, setAppBadge, subscribe, fire, push };
 }
 
 test("a push puts its count on the app's icon, or a badge without a number; a test puts none", async () => {
@@ -41,6 +56,30 @@ test("a push puts its count on the app's icon, or a badge without a number; a te
   await push({ notification: { title: "Test" } });
   expect(setAppBadge.mock.calls).toEqual([[3], [0], [], [], []]);
 });
+
+test("a page can be snoozed from its notification, and a test only acknowledged", async () => {
+  const { push, buttons } = startWorker();
+  for (const ack of [PAGE_TOKEN, TEST_TOKEN, ""]) await push({ notification: { data: { ack } } });
+  expect(buttons).toEqual([["Acknowledge", "30 min"], ["Acknowledge"], []]);
+});
+
+test.each(["ack", "snooze"])("the button %s posts the token, and shows nothing more", async (action) => {
+  const { press, fetch, titles } = startWorker({ answer: new Response("Done.") });
+  await press(action);
+  expect(fetch.mock.calls).toMatchObject([
+    [{ href: `https://chat.example/${action}` }, { body: PAGE_TOKEN }],
+  ]);
+  expect(titles).toEqual([]);
+});
+
+test.each([404, 503])(
+  "a snooze that fails with %d says so, and offers both buttons again",
+  async (status) => {
+    const { press, titles, buttons } = startWorker({ answer: new Response("No.", { status }) });
+    await press("snooze");
+    expect([titles, buttons]).toEqual([["Not snoozed"], [["Acknowledge", "30 min"]]]);
+  },
+);
 
 test("a push is shown although a frozen tab holds the lock", async () => {
   const { push, titles } = startWorker({ locks: { request: () => Promise.reject(new Error("timeout")) } });
