@@ -93,7 +93,8 @@ test("an urgent message waits in a bar in any room, and a member who covers a sh
   await table_row(ivo, "now").getByRole("button", { name: "maya" }).click();
   await press(ivo, "Cover", "Continue", "Cover", "Done", "Close");
   for (const text of ["the queue is stuck", "the disk is full"]) await say(maya, `/urgent @oncall ${text}`);
-  await ivo.getByRole("button", { name: "All 2" }).click();
+  await ivo.getByRole("button", { name: "1 more" }).waitFor();
+  await say(ivo, "/ack all");
   await expect(maya.getByText("ivo has acknowledged it")).toHaveCount(3);
 
   await room_link(ivo, "lobby").click();

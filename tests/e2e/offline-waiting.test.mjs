@@ -38,6 +38,28 @@ test("after a start without servers, a page to a group is acknowledged and a rea
   await expect(question.getByRole("button", { name: "👍 1" })).toBeVisible();
 });
 
+test("without servers, the list of pages still has those that wait, and a snooze fails", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end, { is_restartable: true });
+  await team.member("ann", "lobby");
+  const bob = await team.member("bob", "lobby");
+  const page = await team.sign_in("ann");
+  for (const text of ["the shop is down", "the disk is full"]) await bob.ask({ type: "urgent", id: (await bob.send(`@ann ${text}`)).id });
+  await expect.poll(() => stored(page)).toMatch(/pages.+the disk is full/);
+  await worker_is_active(page);
+  await team.stop_servers();
+  await page.reload();
+
+  const bar = page.getByRole("region", { name: "Pages" });
+  await bar.getByRole("button", { name: "Snooze" }).click();
+  await page.getByRole("dialog").getByText("There is no connection").waitFor();
+  await bar.getByRole("button", { name: "1 more" }).click();
+  const waiting = page.getByRole("list", { name: "Waiting pages" }).getByRole("listitem");
+  await expect(waiting).toHaveCount(2);
+  await assert_accessible(page, "waiting pages");
+  await waiting.filter({ hasText: "the disk is full" }).getByRole("button", { name: "Acknowledge" }).click();
+  await expect(waiting).toHaveText([/the shop is down/]);
+});
+
 test("a profile whose answer is lost ends as saved", async ({ browser, on_end }) => {
   const team = await empty_team(browser, on_end);
   await team.member("ann", "lobby");

@@ -375,6 +375,50 @@ test("the schedule of two rotations, and its forms", async ({ browser, on_end })
   await check(page, "schedule of an administrator");
 });
 
+test("the banner, the timeline and the list of pages, and their forms", async ({ browser, on_end }) => {
+  const chat = await empty_team(browser, on_end);
+  const olga = await chat.member("olga");
+  const noor = await chat.member("noor.haddad");
+  const ben = await chat.member("ben");
+  chat.people("user", "role", "olga", "owner");
+  chat.people("group", "rotate", "oncall", "olga", "noor.haddad", "--yes");
+  await olga.ask({ type: "app", name: "monitor", rooms: ["lobby"] });
+  await olga.ask({ type: "admin_change", change: { action: "pause_app", name: "monitor", until: "2h", matching: "db1" } });
+  const ids = [];
+  for (const text of ["the replica lags behind by 40 minutes", "the disk of db2 is full", "the shop is down", "the queue is stuck"]) {
+    ids.push((await ben.send(`@oncall ${text}`)).id);
+    await ben.ask({ type: "urgent", id: ids.at(-1) });
+  }
+  await olga.ask({ type: "hand_over", id: ids[0], to: "noor.haddad" });
+  await noor.send("I have restarted the WAL receiver.", { reply_to: ids[0] });
+  await noor.ask({ type: "acknowledge", id: ids[0] });
+  await noor.ask({ type: "urgent", id: ids[0], on: false });
+  await olga.ask({ type: "snooze", id: ids[1], until: "30m" });
+
+  const page = await chat.sign_in("olga", { ...WIDE, hasTouch: true });
+  const dialog = page.getByRole("dialog");
+  const banner = page.getByRole("region", { name: "Pages" });
+  await page.getByText("snoozed by olga").waitFor();
+  await check(page, "pages in a room");
+  await banner.getByRole("button", { name: "Hand over" }).click();
+  await dialog.getByLabel("Who takes over").waitFor();
+  await check(page, "handover form");
+  await banner.getByRole("button", { name: "1 more" }).click();
+  await dialog.getByText("in total").waitFor();
+  await check(page, "list of pages");
+  await dialog.getByRole("row").filter({ hasText: "the replica" }).click();
+  await dialog.getByRole("button", { name: "Open thread" }).waitFor();
+  await check(page, "details of a page", ["phone"]);
+  await press(page, "Open thread");
+  await page.getByRole("list", { name: "Timeline of the page" }).first().waitFor();
+  await check(page, "timeline");
+  await account(page, "On call");
+  await dialog.getByText("Paused by olga").waitFor();
+  await check(page, "schedule with a pause", ["wide", "phone"]);
+  await press(page, "Pause alerts");
+  await check(page, "pause form", ["phone"]);
+});
+
 test("the status of a chat that has lost a machine, and its alarms", async ({ browser, on_end }) => {
   const cluster = await machines(on_end, ["a", "b", "c"], ["--alarm-minute", "3000"]);
   const olga = await owner_in(browser, cluster);

@@ -39,6 +39,7 @@ import type { UpdateContext } from "./model/updateContext";
 import { onDirectoryChanged } from "./session/directory";
 import { onRareFrame } from "./rareFrames";
 import { onUrgentMessages } from "./attention/urgent";
+import { refreshPageEvents } from "./threads/pageEvents";
 import { forgetTextsIn } from "./model/attention";
 import { onThreadCalled, onThreadsChanged, onThreadState } from "./threads/following";
 
@@ -111,6 +112,7 @@ export function onFrame(context: UpdateContext, frame: ServerFrame): void {
       return onThreadsChanged(context, frame.state);
     case "urgent_messages":
       if (request?.kind === "outbox_entry") confirmEntry(context, request.nonce);
+      refreshPageEvents(context, frame.messages);
       return onUrgentMessages(context, frame);
     case "mentioned":
     case "called":

@@ -25,6 +25,7 @@ import { JoinRoomDialog } from "./rooms/JoinRoomDialog";
 import { TeamDialog } from "./team/TeamDialog";
 import { PictureDialog } from "./account/PictureDialog";
 import { GroupsDialog } from "./attention/GroupsDialog";
+import { PageFormDialog, PagesDialog } from "./attention/pageDialogs";
 import { PersonCard } from "./people/PersonCard";
 import { LostMessagesDialog } from "./status/LostMessagesDialog";
 import { RemindDialog } from "./saved/RemindDialog";
@@ -100,6 +101,10 @@ function dialogFor(overlay: Overlay): JSX.Element {
       return <ChangeDialog title={overlay.title} change={overlay.change} isConfirmed={overlay.isConfirmed} />;
     case "shifts":
       return <ShiftsDialog />;
+    case "pages":
+      return <PagesDialog filter={overlay.filter} />;
+    case "page_form":
+      return <PageFormDialog overlay={overlay} />;
     case "audit":
       return <RoomAuditDialog room={overlay.room} />;
     case "mute":

@@ -1,16 +1,13 @@
 /**
- * Chooses the page that the words after `/ack` or `/resolve` mean, and lists pages for `/pages`. The other
- * clients have the same rule: `tests/cases/page-words.json`.
+ * Chooses the page that the words after `/ack` or `/resolve` mean. The other clients have the same rule:
+ * `tests/cases/page-words.json`.
  */
 import type { UrgentMessage } from "../../protocol/generated";
 import { linkedMessage } from "../../text/messageLink";
-import { isUnresolved, isWaiting, labelsOf, pageName } from "./urgent";
+import { isUnacknowledged, isUnresolved, isWaiting, labelsOf, pageName } from "./urgent";
 
 /** A refusal lists this many pages, and counts the others. */
 const LISTED_MAX = 10;
-
-/** `/pages` lists this many pages, and counts the others. */
-const OVERVIEW_MAX = 30;
 
 const HOUR_US = 3_600_000_000;
 
@@ -27,10 +24,11 @@ export type Refusal = { listed: UrgentMessage[] } & (
 /**
  * Returns the page to which the command applies, and that has all the words, or that they name by its id or link. The
  * user's `own` pages go before the other `known` ones. Words that fit no page are a remark, as in `/ack on it`, if only
- * one page is the user's. Without words, it is the newest own page that waits, or the only one.
+ * one page is the user's. Without words, it is the newest own page that waits, or the only one. The command
+ * `defer` is a snooze or a handover, which an acknowledged page can have too.
  */
 export function choosePage(
-  command: "ack" | "resolve",
+  command: "ack" | "defer" | "resolve",
   typed: string,
   own: UrgentMessage[],
   known: readonly UrgentMessage[],
@@ -40,7 +38,7 @@ export function choosePage(
     const page = own.filter(isWaiting).sort((a, b) => b.since - a.since)[0] ?? only;
     return page ? { page } : { reason: "no_words", listed: own };
   }
-  const applies = command === "ack" ? isWaiting : isUnresolved;
+  const applies = command === "ack" ? isUnacknowledged : isUnresolved;
   const id = linkedMessage(typed) ?? /^[a-z0-9]{4,32}\.[^\s.]+$/.exec(typed.trim())?.[0];
   const words = splitWords(typed);
   // An alert's whole name goes first, or nobody could choose `DiskFull` beside `DiskFullSoon`.
@@ -57,7 +55,9 @@ export function choosePage(
     const ended = known.filter(fits).at(-1);
     if (ended) return { reason: "ended", ended, listed: own };
   }
-  if (only && id === undefined && !hasDeletedRival(only, known)) return { page: only };
+  // A number alone is rather meant as the minutes of a snooze.
+  const isRemark = id === undefined && !/^\d+$/.test(typed.trim());
+  if (only && isRemark && !hasDeletedRival(only, known)) return { page: only };
   return { reason: "none", listed: own };
 }
 
@@ -100,25 +100,15 @@ function reasonText(refusal: Refusal): string {
   }
 }
 
-/** Returns the lines of `/pages`: the unresolved pages that have the words, first those that wait, and each the oldest first. */
-export function listPages(typed: string, known: readonly UrgentMessage[]): string[] {
-  const words = splitWords(typed);
-  const pages = known
-    .filter(
-      (page) => isUnresolved(page) && (words.length === 0 || hasWords(`${line(page)} ${page.text}`, words)),
-    )
-    .sort((a, b) => Number(isWaiting(b)) - Number(isWaiting(a)) || a.since - b.since);
-  const lines = pages.slice(0, OVERVIEW_MAX).map(line);
-  if (pages.length > OVERVIEW_MAX)
-    lines.push(
-      `and ${pages.length - OVERVIEW_MAX} more. Add words to narrow the list, such as a host or "acknowledged".`,
-    );
-  return lines;
+function line(page: UrgentMessage): string {
+  return `${stateLabel(page)}: ${pageName(page)} (${page.from} in ${page.room})`;
 }
 
-function line(page: UrgentMessage): string {
-  const state = isWaiting(page) ? "Waiting" : `Acknowledged by ${page.acknowledged_by?.name ?? "somebody"}`;
-  return `${state}: ${pageName(page)} (${page.from} in ${page.room})`;
+function stateLabel(page: UrgentMessage): string {
+  if (isWaiting(page)) return "Waiting";
+  if (page.paused_by !== undefined) return `Paused by ${page.paused_by}`;
+  const verb = page.rings_at === undefined ? "Acknowledged" : "Snoozed";
+  return `${verb} by ${page.acknowledged_by?.name ?? "somebody"}`;
 }
 
 function howEnded(page: UrgentMessage): string {

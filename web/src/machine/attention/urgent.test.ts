@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { UrgentMessage } from "../../protocol/generated";
 import { changeDraft } from "../messages/composer";
 import { TestClient } from "../testClient";
-import { MY_UID, newMessageFrame, only } from "../testFrames";
+import { BOB, MY_UID, newMessageFrame, only } from "../testFrames";
 import { acknowledgeUrgent } from "../messages/outbox";
 import { onTabChange } from "../session/tabSync";
 import { toggleIgnore } from "../rooms/muting";
@@ -62,6 +62,19 @@ test("each round alerts once, until the message is acknowledged", () => {
     { id: "bob.2", people: [], alert: "none" },
   ];
   expect(changes.map((change) => alertsOf(client, change))).toEqual([1, 0, 1, 0, 0]);
+});
+
+const SNOOZED = { state: "acknowledged", alert: "none", rings_at: 9 } as const;
+
+test.each<[string, Partial<UrgentMessage>[], number[]]>([
+  ["after a snooze", [{}, SNOOZED, {}], [1, 0, 1]],
+  ["after a pause", [{ ...SNOOZED, paused_by: "ann" }, {}], [0, 1]],
+  ["after a snooze that the web app has missed", [{ round: 3 }, { round: 0 }], [1, 1]],
+  ["when it is handed to somebody whom it has paged before", [{}, { handed_over_by: BOB }], [1, 1]],
+])("a page rings again %s", (_, changes, alerts) => {
+  const client = new TestClient();
+  client.startAsMember({ notify: "on" });
+  expect(changes.map((change) => alertsOf(client, change))).toEqual(alerts);
 });
 
 test.each([true, false])("during a pause it alerts only if the user allows that: %s", (allows) => {
@@ -199,7 +212,7 @@ test("/resolve takes the user's page with its words", () => {
   expect(only("urgent", client.takeSent())).toMatchObject([{ id: `${MY_UID}.0`, on: false }]);
 });
 
-test("the web app follows the cursor, keeps all unresolved pages, and can list and resolve the last", () => {
+test("the web app follows the cursor, keeps all unresolved pages, and can resolve the last", () => {
   const client = new TestClient();
   const acknowledged = Array.from({ length: 2000 }, (_, since): UrgentMessage => ({
     ...URGENT,
@@ -217,10 +230,6 @@ test("the web app follows the cursor, keeps all unresolved pages, and can list a
   );
   client.startAsMember();
   expect(client.state.attention.urgent.all).toHaveLength(2000);
-  client.submitText("/pages", "n1");
-  expect(client.lobby.note?.text).toContain("and 1970 more");
-  client.submitText("/pages db1999", "n2");
-  expect(client.lobby.note?.text).toBe("Acknowledged by cy: db1999 is down (bob in lobby)");
   client.submitText("/resolve db1999", "n3");
   expect(only("urgent", client.takeSent())).toMatchObject([{ id: "bob.1999", on: false }]);
 });

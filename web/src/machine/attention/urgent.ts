@@ -32,6 +32,16 @@ export function isWaiting({ state }: UrgentMessage): boolean {
   return state === "open" || state === "unanswered";
 }
 
+/** A snoozed or paused page has the state `acknowledged`, but rings again unless somebody acknowledges it. */
+export function isUnacknowledged(page: UrgentMessage): boolean {
+  return isWaiting(page) || page.rings_at !== undefined;
+}
+
+/** Returns whether the user may take a page that does not ring for them. */
+export function mayTake(page: UrgentMessage): boolean {
+  return (page.rings_at === undefined ? page.may_acknowledge : page.may_snooze) === true;
+}
+
 export function isUnresolved({ state }: UrgentMessage): boolean {
   return state !== "resolved";
 }
@@ -105,7 +115,7 @@ export function onUrgentMessages(context: UpdateContext, { messages }: Frame<"ur
     const known = state.attention.urgentFrom === "node" ? all.get(message.id) : undefined;
     // The rounds of the shown page stand for those of all others.
     const isNews =
-      known?.state !== "open" || known.alert === "none" || (message.round > known.round && shown === known);
+      !known || hasBegunAgain(known, message) || (message.round > known.round && shown === known);
     if (isNews && isAwaiting(message) && message.alert !== "show") due = message;
     all.delete(message.id);
     all.set(message.id, message);
@@ -115,6 +125,16 @@ export function onUrgentMessages(context: UpdateContext, { messages }: Frame<"ur
   state.attention.urgent = new IndexedList([...all.values()]);
   state.attention.urgentFrom = "node";
   if (due) alert(context, due);
+}
+
+/** Without a connection, the web app may have missed a whole snooze. The rounds then begin again. */
+function hasBegunAgain(known: UrgentMessage, page: UrgentMessage): boolean {
+  return (
+    known.state !== "open" ||
+    page.alert !== known.alert ||
+    page.round < known.round ||
+    page.handed_over_by?.uid !== known.handed_over_by?.uid
+  );
 }
 
 function alert(context: UpdateContext, message: UrgentMessage): void {

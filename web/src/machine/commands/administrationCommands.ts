@@ -17,6 +17,7 @@ const LISTS: [RegExp, ListName][] = [
   [/^(team|settings)$/, "settings"],
   [/^status$/, "status"],
   [/^(on.?call|shifts)$/, "shifts"],
+  [/^pages$/, "pages"],
   [/^(people|users)$/, "people"],
 ];
 

@@ -118,7 +118,10 @@ test.each([
   ["swap", "oncall"],
   ["escalation", "oncall"],
   ["URL", "link"],
-  ["page", "urgent"],
+  ["urgent", "page"],
+  ["maintenance", "pause"],
+  ["snooze", "ack"],
+  ["deactivate", "ban"],
   ["/kick", "expel"],
 ])("the help for %s has /%s", (word, name) => {
   const found = findCommands(word).flatMap(({ commands }) => commands.map(([name]) => name));
@@ -203,4 +206,8 @@ describe("in a room with a message of the user and two of bob", () => {
     client.submitText("/save", "n1");
     expect(only("save", client.answer())).toMatchObject([{ id: "bob.3", on: false }]);
   });
+});
+
+test("without a search, the help leaves out the administration", () => {
+  expect(findCommands("").flatMap(({ commands }) => commands.map(([name]) => name))).not.toContain("ban");
 });

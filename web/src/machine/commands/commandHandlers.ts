@@ -42,7 +42,7 @@ import {
   topic,
   whoami,
 } from "./basicCommands";
-import { acknowledge, group, onCall, pages, resolve, urgent } from "./urgentCommands";
+import { acknowledge, group, onCall, pages, pause, resolve, sendPage } from "./urgentCommands";
 import type { RunCommand } from "./commandParts";
 import { lost } from "./lostCommand";
 import {
@@ -103,11 +103,12 @@ export const HANDLERS: Record<CommandName, RunCommand> = {
   edit,
   delete: deleteMessages,
   me: sendAction,
-  urgent,
+  page: sendPage,
   ack: acknowledge,
   resolve,
   pages,
   oncall: onCall,
+  pause,
   files: does((context) => setPanel(context, "files")),
   forward,
   pin,

@@ -7,7 +7,10 @@ import { COMMANDS } from "../../protocol/generatedCommands";
 
 export const COMMAND_HELP = COMMAND_GROUPS.flatMap((group) => group.commands);
 
-/** Returns the groups with only those commands whose names or description have all the words. */
+/**
+ * Returns the groups with only those commands whose names or description have all the words. Only a search finds the
+ * commands of the administration.
+ */
 export function findCommands(query: string): typeof COMMAND_GROUPS {
   const words = query.toLowerCase().match(/[^\s/]+/g) ?? [];
   const fits = (help: CommandHelp) => {
@@ -15,6 +18,7 @@ export function findCommands(query: string): typeof COMMAND_GROUPS {
     const text = [...names, ...help].join(" ").toLowerCase();
     return words.every((word) => text.includes(word));
   };
-  const groups = COMMAND_GROUPS.map(({ title, commands }) => ({ title, commands: commands.filter(fits) }));
+  const listed = COMMAND_GROUPS.filter((group) => words.length > 0 || !group.isAdministration);
+  const groups = listed.map(({ title, commands }) => ({ title, commands: commands.filter(fits) }));
   return groups.filter(({ commands }) => commands.length > 0);
 }

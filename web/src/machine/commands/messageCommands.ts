@@ -2,6 +2,7 @@
 import { countScalars } from "../../text/countScalars";
 import { linkedMessage } from "../../text/messageLink";
 import { momentText } from "../../text/time";
+import { mayTake } from "../attention/urgent";
 import { ACKNOWLEDGED } from "../model/reactionSigns";
 import {
   composerRoom,
@@ -17,7 +18,7 @@ import { isSentMessage } from "../model/timeline";
 import type { UpdateContext } from "../model/updateContext";
 import { deleteCopy, describeStoring, setCopyWanted } from "../offline/storing";
 import { markAsUnread } from "../rooms/catchingUp";
-import { openMessageLink } from "../rooms/jump";
+import { jumpToMessage, openMessageLink } from "../rooms/jump";
 import { setPinned } from "../threads/pins";
 import { openThread, setFolding } from "../threads/threads";
 import { infoNote, warningNote, type RunCommand } from "./commandParts";
@@ -92,7 +93,7 @@ export const react = onMessage((context, message, nonce, emoji) => {
   const { state } = context;
   const page = state.attention.urgent.byId(message.id);
   // Unlike a reaction, an acknowledgement passes the room's other waiting changes, and the node confirms it.
-  if (emoji === ACKNOWLEDGED && page?.may_acknowledge) return acknowledgeUrgent(context, page, nonce);
+  if (emoji === ACKNOWLEDGED && page && mayTake(page)) return acknowledgeUrgent(context, page, nonce);
   const effect = reactionEffect(state, message, emoji);
   toggleReaction(context, message.id, emoji, nonce);
   return effect && infoNote(hasNode(state) ? effect.done : `Waiting for a connection: ${effect.offer}.`);
@@ -188,9 +189,10 @@ export function openLink(context: UpdateContext, room: Room, argument: string): 
   if (id === null) return warningNote("That is not a link to a message. /open LINK");
   // The command stays until the message is found, so that further words are not posted here.
   const line = room.draft.text;
-  openMessageLink(context, id, (context) => {
+  openMessageLink(context, id, (context, name, found) => {
     for (const inThread of [false, true])
       if (composerRoom(context.state, inThread)?.draft.text === line) changeDraft(context, "", inThread);
+    jumpToMessage(context, name, found);
   });
   return { ...infoNote("Looking for the message…"), keepsCommand: true };
 }

@@ -84,6 +84,7 @@ test("a member in a public room", () => {
     /room rename tea | /room rename lobby hall | /room archive #Tea | /room unarchive | /rename a b keep c
     /notify words | /notify words a b | /notify names | /notify urgent | /notify names maybe | /notify alarms
     /notify test | /notify text 1 all | /notify text 1 some
+    /page @bob help | /pages state:open db1 | /pause monitor | /pause monitor 2h db1 disk | /pause monitor off
   `);
   expect(outcomes(() => inRoom("ops"), lines)).toMatchSnapshot();
 });

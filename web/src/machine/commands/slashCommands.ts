@@ -47,7 +47,7 @@ function runWithPeople(context: UpdateContext, room: Room, nonce: string, looked
   const { text } = room.draft;
   const isCommand = messageTextOf(text) === null;
   const names = isCommand ? namesToLookUp(text) : [];
-  const namesPerson = isCommand && ["msg", "urgent"].includes(parseCommand(text).command?.names[0] ?? "");
+  const namesPerson = isCommand && ["msg", "page"].includes(parseCommand(text).command?.names[0] ?? "");
   // An ordinary message waits only for words that look like a full name.
   const fullNames = [
     ...withRecipientSign(text).matchAll(namesPerson ? /@(\S+ \p{L}+)/gu : /@(\p{Lu}\S* \p{Lu}\p{L}*)/gu),
@@ -83,7 +83,7 @@ function runDraftCommand(context: UpdateContext, room: Room, nonce: string): voi
   const { text } = room.draft;
   const isAboutMessage =
     targetKindOf(text) !== undefined ||
-    ["me", "also", "urgent", "ack", "delete", "msg", "open", "password"].includes(
+    ["me", "also", "page", "ack", "delete", "msg", "open", "password"].includes(
       parseCommand(text).command?.names[0] ?? "",
     );
   const target = isAboutMessage ? room : (currentRoom(context.state) ?? room);

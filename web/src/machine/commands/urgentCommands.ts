@@ -1,11 +1,13 @@
 /** The slash commands for urgent messages and groups. */
+import type { UrgentMessage } from "../../protocol/generated";
 import { findShownMessage } from "../messages/composer";
 import { isAdministrator } from "../people/personActions";
-import { choosePage, listPages, refusalText } from "../attention/pageChoice";
-import { authorOf, isUnresolved, pageName, waitingUrgent } from "../attention/urgent";
+import { parseAckWords } from "../attention/ackWords";
+import { choosePage, refusalText } from "../attention/pageChoice";
+import { authorOf, isUnresolved, mayTake, pageName, waitingUrgent } from "../attention/urgent";
 import { goToNewest } from "../messages/history";
 import { acknowledgeAll, addToOutbox } from "../messages/outbox";
-import type { ComposerNote, Room } from "../model/state";
+import { type ComposerNote, hasNode, type Room, type State } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { setOverlay } from "../panels/ui";
 import { requestWithToast } from "../people/accountRequests";
@@ -14,12 +16,18 @@ import { hasName } from "../people/knownPeople";
 import { countScalars } from "../../text/countScalars";
 import { beginChange } from "./administrationCommands";
 import { infoNote, isVerb, warningNote, wordsOf } from "./commandParts";
+import { deferPages, failureText } from "./deferPages";
 import { takeReusedNameWarning } from "./reusedNames";
 
-export function urgent(context: UpdateContext, room: Room, text: string, nonce: string): ComposerNote | null {
+export function sendPage(
+  context: UpdateContext,
+  room: Room,
+  text: string,
+  nonce: string,
+): ComposerNote | null {
   const { state } = context;
   if (text === "")
-    return pageAgain(context, nonce) ? null : warningNote("What is urgent, and for whom? /urgent @NAME TEXT");
+    return pageAgain(context, nonce) ? null : warningNote("What is urgent, and for whom? /page @NAME TEXT");
   if (countScalars(text) > state.limits.text) return warningNote("Not sent: the text is too long.");
   const warning = takeReusedNameWarning(state, room.name);
   if (warning) return warning;
@@ -42,24 +50,27 @@ export function pageAgain(context: UpdateContext, nonce: string): boolean {
   return true;
 }
 
-/** A page that arrives while the user types the command keeps paging. */
+/** Acknowledges, snoozes or hands over. A page that arrives while the user types the command keeps paging. */
 export function acknowledge(
   context: UpdateContext,
   room: Room,
   argument: string,
   nonce: string,
 ): ComposerNote | null {
-  const known = context.state.attention.urgent.all;
-  const waiting = waitingUrgent(context.state);
-  // Anybody in the rotation may take a page in the shown room before it escalates to them.
-  const offered = known.filter((page) => page.may_acknowledge && page.room === room.name);
-  const own = waiting.length > 0 ? waiting : offered;
-  const isAll = argument.toLowerCase() === "all";
+  const { state } = context;
+  const words = parseAckWords(argument);
+  if (!words) return warningNote("Nothing changed. Give one time, such as 30m, or one person, such as @bo.");
+  const { deferral } = words;
+  const waiting = waitingUrgent(state);
+  const own = waiting.length > 0 ? waiting : silentPages(state, room, deferral !== undefined);
+  const isAll = words.page.toLowerCase() === "all";
   let meant = own;
-  if (argument !== "" && !isAll) {
-    const choice = choosePage("ack", argument, own, known);
+  // The banner shows which waiting page is meant, but nothing shows that of several silent ones.
+  if ((words.page !== "" && !isAll) || (deferral && waiting.length === 0 && own.length > 1)) {
+    const choice = choosePage(deferral ? "defer" : "ack", words.page, own, state.attention.urgent.all);
     if (!("page" in choice)) return warningNote(refusalText(choice));
-    if (!waiting.includes(choice.page) && !choice.page.may_acknowledge)
+    // The node says why it refuses a snooze or a handover.
+    if (!deferral && !waiting.includes(choice.page) && !mayTake(choice.page))
       return warningNote(`This page does not wait for you: ${pageName(choice.page)}`);
     meant = [choice.page];
   }
@@ -68,8 +79,22 @@ export function acknowledge(
   const seen = meant.filter((page) => !waiting.includes(page) || (shown?.includes(page.id) ?? true));
   if (seen.length === 0)
     return warningNote("A new page has arrived while you were typing. Read it, and type /ack again.");
-  acknowledgeAll(context, isAll && waiting.length > 0 ? seen : seen.slice(0, 1), nonce);
+  const chosen = isAll && waiting.length > 0 ? seen : seen.slice(0, 1);
+  if (!deferral) acknowledgeAll(context, chosen, nonce);
+  else if (hasNode(state)) deferPages(context, chosen, deferral);
+  else return warningNote(failureText(deferral, "there is no connection at the moment."));
   return null;
+}
+
+/** Returns the pages that `/ack` can mean while none waits for the user. */
+function silentPages({ attention, me }: State, room: Room, isDeferral: boolean): UrgentMessage[] {
+  const known = attention.urgent.all;
+  const taken = known.filter(
+    (page) => page.state === "acknowledged" && page.acknowledged_by?.uid === me?.uid,
+  );
+  if (isDeferral && taken.length > 0) return taken;
+  // Anybody in the rotation may take a page in the shown room before it escalates to them.
+  return known.filter((page) => page.may_acknowledge && page.room === room.name);
 }
 
 export function onCall(context: UpdateContext): null {
@@ -89,11 +114,16 @@ export function resolve(context: UpdateContext, _room: Room, argument: string): 
   return null;
 }
 
-export function pages(context: UpdateContext, _room: Room, argument: string): ComposerNote {
-  const lines = listPages(argument, context.state.attention.urgent.all);
-  if (lines.length > 0) return infoNote(lines.join("\n"));
-  if (argument !== "") return warningNote("No open or acknowledged page has these words.");
-  return infoNote("No page is open or acknowledged.");
+export function pages(context: UpdateContext, _room: Room, filter: string): null {
+  setOverlay(context, { kind: "pages", filter });
+  return null;
+}
+
+export function pause(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
+  const [name, until, ...words] = argument.split(/\s+/);
+  if (!name || !until)
+    return warningNote("Which app, and for how long? /pause monitor 2h [WORDS], or /pause monitor off");
+  return beginChange(context, "Maintenance", { action: "pause_app", name, until, matching: words.join(" ") });
 }
 
 export function group(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {

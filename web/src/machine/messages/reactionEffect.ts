@@ -1,5 +1,5 @@
 /** Some reactions stand for a state of the message. Whatever offers one of them says what it does there. */
-import { isUnresolved, isWaiting } from "../attention/urgent";
+import { isUnacknowledged, isUnresolved } from "../attention/urgent";
 import { ACKNOWLEDGED, PIN, URGENT_SIGN } from "../model/reactionSigns";
 import type { Message, State } from "../model/state";
 import { withWaiting } from "./waiting";
@@ -42,6 +42,6 @@ function acknowledgingEffect(state: State, message: Message, isSet: boolean): Re
   const isPage = page ? isUnresolved(page) : message.reactions[URGENT_SIGN]?.includes(message.from);
   if (!isPage) return undefined;
   if (isSet) return { offer: "Take back your acknowledgement", done: "Took back your acknowledgement." };
-  const isOpen = page ? isWaiting(page) : !message.reactions[ACKNOWLEDGED]?.length;
+  const isOpen = page ? isUnacknowledged(page) : !message.reactions[ACKNOWLEDGED]?.length;
   return isOpen ? { offer: "Acknowledge the page", done: "Acknowledged the page." } : undefined;
 }

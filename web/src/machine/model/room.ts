@@ -9,7 +9,7 @@
  * reactive store, which would otherwise create a proxy for each of up to 120,000 messages.
  */
 import type { UserRef, Vector } from "../../protocol/frames";
-import type { MemberInfo, NamedUser, ThreadSummary } from "../../protocol/generated";
+import type { MemberInfo, NamedUser, PageEvent, ThreadSummary } from "../../protocol/generated";
 import { closeFences } from "../../text/fences";
 import {
   type Counting,
@@ -144,6 +144,8 @@ export interface Room {
   /** Null for a room. The open thread has the form of a room too; this is then the id of its first message. */
   threadId: string | null;
   threads: Threads;
+  /** For the open thread: the timelines of its pages, the oldest event first. */
+  pageEvents: PageEvent[];
   /** Grows whenever the room's pins may have changed. */
   pinChanges: number;
   /** The messages before this time have expired. */
@@ -269,6 +271,7 @@ export function newRoom(name: string, draft = ""): Room {
       changed: [],
       awaited: 0,
     },
+    pageEvents: [],
     pinChanges: 0,
     expiredBefore: 0,
     phase: "none",

@@ -103,6 +103,9 @@ export type Overlay =
   /** Lists the groups, such as `@oncall`, or shows the group with this name. */
   | { kind: "groups"; name?: string }
   | { kind: "shifts" }
+  | { kind: "pages"; filter?: string }
+  /** The node's form for this action on one page. */
+  | { kind: "page_form"; id: string; action: "snooze_page" | "hand_over_page" }
   /** Lists the messages that a restore from a backup has lost. */
   | { kind: "lost" }
   /** Asks when to remind the user of a message. */

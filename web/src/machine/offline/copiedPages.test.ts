@@ -57,6 +57,11 @@ test("a copied page rings when a node lists it", () => {
   expect(effects).toContainEqual({ type: "play_sound", isUrgent: true });
 });
 
+test("a snoozed page stays in the copy, because no reaction shows that it is silent", () => {
+  const snoozed = { ...PAGE, state: "acknowledged", alert: "none", rings_at: 9 } as const;
+  expect(storedAfter([PAGE], [snoozed]).pages).toEqual([snoozed]);
+});
+
 test("a page that has ended leaves the copy at once", () => {
   const ended = { ...PAGE, state: "resolved", alert: "none" } as const;
   expect(storedAfter([PAGE], [ended]).pages).toEqual([]);

@@ -1,4 +1,7 @@
-/** Keeps the pages that the user can acknowledge in the offline copy, so that a start without a node still shows them. */
+/**
+ * Keeps the pages that the user can acknowledge in the offline copy, so that a start without a node still shows them. It
+ * keeps all snoozed and paused ones too, because their reactions look like those of a page that rings.
+ */
 import { IndexedList } from "../model/indexedList";
 import type { State } from "../model/state";
 
@@ -8,7 +11,7 @@ export const COPIED_PAGES_MAX = 100;
 export function copyPages({ attention, offline: { copy } }: State): void {
   if (attention.urgentFrom !== "node") return;
   const pages = attention.urgent.all
-    .filter((page) => page.alert !== "none" || page.may_acknowledge)
+    .filter((page) => page.alert !== "none" || page.may_acknowledge || page.rings_at !== undefined)
     .sort((a, b) => Number(a.alert === "none") - Number(b.alert === "none") || b.since - a.since)
     .slice(0, COPIED_PAGES_MAX)
     // A further round is no reason to write the copy.

@@ -27,19 +27,12 @@ export function jumpToMessage(context: UpdateContext, name: string, id: string):
 }
 
 /** Opens the message of a link. Without a session, the link waits for the next one. */
-export function openMessageLink(
-  context: UpdateContext,
-  id: string,
-  beforeJump?: (context: UpdateContext) => void,
-): void {
+export function openMessageLink(context: UpdateContext, id: string, show = jumpToMessage): void {
   const isUp = context.state.connection.phase === "up";
   context.state.linkedMessage = isUp ? null : id;
   if (!isUp) return;
   context.ask({ type: "locate", id }, (answer, context) => {
-    if (answer?.type === "located") {
-      beforeJump?.(context);
-      return jumpToMessage(context, answer.room, answer.id);
-    }
+    if (answer?.type === "located") return show(context, answer.room, answer.id);
     const code = answer?.type === "error" ? answer.code : "unavailable";
     if (TRANSIENT_ERRORS.has(code))
       context.showToast("The server did not answer. Open the link again.", "warn");

@@ -19,6 +19,7 @@ import type { UpdateContext } from "../model/updateContext";
 import { fromWire } from "../model/wireMessages";
 import { requestAnswer } from "../people/accountRequests";
 import { threadRoots } from "./folding";
+import { setPageEvents } from "./pageEvents";
 import { readJumpTarget } from "../attention/reading";
 import { setJumped } from "../model/readState";
 
@@ -131,6 +132,7 @@ export function loadThread(context: UpdateContext, after?: number): void {
     // Live changes may have overtaken the answer, so only untouched messages go.
     for (const item of copied) if (thread.timeline.byId(item.id) === item) remove(thread, item);
     mergeMessages(thread, answer.messages.map(fromWire));
+    setPageEvents(thread, answer);
     const last = answer.messages.at(-1);
     if (answer.more && last && last.ts !== after) loadThread(context, last.ts);
   });

@@ -15,6 +15,7 @@ const TITLES: Record<ListName, string> = {
   rooms: "Rooms",
   groups: "Groups",
   shifts: "On call",
+  pages: "Pages",
   apps: "Apps and webhooks",
   audit_log: "Audit log",
   settings: "Team settings",

@@ -2,6 +2,7 @@
 import { createSignal, For, Match, onMount, Show, Switch, untrack, type JSX } from "solid-js";
 import type { ChangeReport, Credential, Form, FormValues } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
+import { clientZone } from "../../text/zones";
 import { serverUrl } from "../../transport/address";
 import { isLocalLink, QrPicture } from "../account/codeDialogs";
 import { useChat } from "../context";
@@ -12,7 +13,7 @@ import { CopyField, CopyStatus, useCopy } from "../parts/copyParts";
 import { createForm } from "../parts/form";
 import { RestoredNote } from "../parts/RestoredNote";
 import { Field } from "./Field";
-import { clientZone, FormButtons, Step } from "./parts";
+import { FormButtons, Step } from "./parts";
 
 const BUTTONS = "mt-4 flex flex-wrap gap-2";
 

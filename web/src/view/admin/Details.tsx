@@ -3,18 +3,23 @@ import { createSignal, For, onMount, Show, type JSX } from "solid-js";
 import { createStore, reconcile, unwrap } from "solid-js/store";
 import { TRANSIENT_ERRORS } from "../../machine/model/outboxEntry";
 import { ask } from "../../machine/people/accountRequests";
+import { openLinkedThread } from "../../machine/threads/linkedThread";
 import type { Form, ListName, RowDetails } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
+import { clientZone } from "../../text/zones";
 import { useChat } from "../context";
 import { LoadProblem } from "../parts/accountParts";
+import { QUIET_BUTTON } from "../parts/buttonStyles";
 import { cellText } from "./cells";
 import { Change } from "./Change";
-import { CellView, clientZone, FormButtons, Step } from "./parts";
+import { CellView, FormButtons, Step } from "./parts";
 import { useAdminRefresh } from "./useAdminRefresh";
 
 export function Details(props: {
   list: ListName;
   id: string;
+  /** Shows only the form of this action, as long as the node offers it. */
+  action?: string;
   close: (hasChanged: boolean) => void;
 }): JSX.Element {
   const { state, run } = useChat();
@@ -33,11 +38,18 @@ export function Details(props: {
     // The open form shows the item's title, and may have removed the item.
     if (form()) return;
     setProblem(answer.type === "error" ? answer.message : null);
-    if (answer.type !== "error") setLoaded("item", reconcile(answer, { key: "label", merge: true }));
-    else if (!TRANSIENT_ERRORS.has(answer.code)) setLoaded("item", undefined);
+    if (answer.type !== "error") {
+      setLoaded("item", reconcile(answer, { key: "label", merge: true }));
+      if (props.action) setForm(answer.actions.find(({ change }) => change["action"] === props.action));
+    } else if (!TRANSIENT_ERRORS.has(answer.code)) setLoaded("item", undefined);
   };
   onMount(load);
-  useAdminRefresh(state, () => form() === undefined, load);
+  useAdminRefresh(
+    state,
+    () => props.list,
+    () => form() === undefined,
+    load,
+  );
   const back = () => props.close(false);
   return (
     <Show
@@ -45,7 +57,11 @@ export function Details(props: {
       keyed
       fallback={
         <Step title="" back={back}>
-          <button class="mb-3 rounded text-accent pointer-coarse:min-h-11" onClick={back}>
+          <button
+            class="mb-3 rounded text-accent pointer-coarse:min-h-11"
+            hidden={props.action !== undefined}
+            onClick={back}
+          >
             ← Back to the list
           </button>
           <Show when={item()}>
@@ -66,6 +82,13 @@ export function Details(props: {
                 </dl>
                 <div class="mt-5 flex flex-wrap gap-2">
                   <FormButtons forms={shown().actions} open={(action) => setForm(unwrap(action))} />
+                  <Show when={shown().thread}>
+                    {(id) => (
+                      <button class={`text-sm ${QUIET_BUTTON}`} onClick={() => run(openLinkedThread, id())}>
+                        Open thread
+                      </button>
+                    )}
+                  </Show>
                 </div>
               </>
             )}
@@ -77,7 +100,7 @@ export function Details(props: {
       {(chosen) => (
         <Change
           form={{ ...chosen, label: `${item()?.title}: ${chosen.label}` }}
-          close={(hasChanged) => (hasChanged ? props.close(true) : setForm())}
+          close={(hasChanged) => (hasChanged || props.action ? props.close(hasChanged) : setForm())}
         />
       )}
     </Show>

@@ -1,15 +1,18 @@
 /** One of the node's lists, with its filters. A row's details or a form take its place while they are open. */
 import { createSignal, Index, Show, untrack, type JSX } from "solid-js";
 import { unwrap } from "solid-js/store";
+import { hasNode } from "../../machine/model/state";
 import type { Form, FormField, ListName, Table } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
+import { clientZone } from "../../text/zones";
 import { useChat } from "../context";
 import { LoadProblem } from "../parts/accountParts";
 import { QUIET_BUTTON } from "../parts/buttonStyles";
+import { isTimetable } from "./cells";
 import { Change } from "./Change";
 import { Details } from "./Details";
 import { PeopleList } from "./Field";
-import { clientZone, FormButtons } from "./parts";
+import { FormButtons } from "./parts";
 import { Rows } from "./Rows";
 import { useTable } from "./useTable";
 
@@ -22,6 +25,8 @@ interface ListProps {
   scope?: string;
   /** The id of the row that is open at first. */
   row?: string | undefined;
+  /** Appears above the list while no node provides its rows. */
+  substitute?: JSX.Element;
 }
 
 const FIELD = "field px-2.5 py-1.5 text-sm text-ink pointer-coarse:min-h-11";
@@ -32,7 +37,8 @@ export function List(props: ListProps): JSX.Element {
   const [opened, setOpened] = createSignal<string | Form | undefined>(untrack(() => props.row));
   const filter = () =>
     [typed(), ...Object.entries(chosen()).map(([key, value]) => value && `${key}:${value}`)].join(" ").trim();
-  const { table, load, loadMore, problem, isBusy } = useTable(useChat(), {
+  const chat = useChat();
+  const { table, load, loadMore, problem, isBusy } = useTable(chat, {
     list: () => props.list,
     filter: () => `${props.scope ?? ""} ${filter()}`,
     zone: clientZone,
@@ -67,9 +73,15 @@ export function List(props: ListProps): JSX.Element {
         hidden={opened() !== undefined}
         class="outline-none"
       >
+        <Show when={problem() !== null || !hasNode(chat.state)}>{props.substitute}</Show>
         <div class="flex flex-wrap gap-2 not-empty:mb-3">
           <FormButtons forms={table()?.actions ?? []} open={open} />
         </div>
+        <Show when={isTimetable(props.list)}>
+          <div class="text-xs text-muted not-empty:mb-2">
+            <Index each={table()?.notes}>{(note) => <p class="remote pb-1">{sanitizeLine(note())}</p>}</Index>
+          </div>
+        </Show>
         <Show when={props.list !== "settings"}>
           <div role="search" class="mb-3 flex flex-wrap items-end gap-2">
             <input
@@ -102,8 +114,9 @@ export function List(props: ListProps): JSX.Element {
                 Show more
               </button>
             </Show>
-            <p role="status" class="remote whitespace-pre-line">
-              {summary(table(), filter() !== "").join(props.list === "shifts" ? "\n" : " ")}
+            <p role="status" class="remote">
+              {summary(table(), filter() !== "")}{" "}
+              {!isTimetable(props.list) && sanitizeLine(table()?.notes.join(" ") ?? "")}
             </p>
           </div>
         </Show>
@@ -112,14 +125,14 @@ export function List(props: ListProps): JSX.Element {
   );
 }
 
-function summary(table: Table | undefined, isFiltered: boolean): string[] {
-  if (!table) return ["Loading…"];
+function summary(table: Table | undefined, isFiltered: boolean): string {
+  if (!table) return "Loading…";
   const none = isFiltered ? "Nothing matches." : "There are none yet.";
   const some =
     table.next === undefined
       ? `${table.rows.length} ${isFiltered ? "found" : "in total"}.`
       : `The first ${table.rows.length}.`;
-  return [table.rows.length === 0 ? none : some, ...table.notes].map((line) => sanitizeLine(line));
+  return table.rows.length === 0 ? none : some;
 }
 
 function Filter(props: { field: FormField; set: (value: string) => void }): JSX.Element {
@@ -140,8 +153,9 @@ function Filter(props: { field: FormField; set: (value: string) => void }): JSX.
             id={id()}
             type={props.field.kind === "date" ? "date" : "text"}
             size={9}
+            placeholder={sanitizeLine(props.field.hint)}
             list={listId()}
-            class={FIELD}
+            class={`${FIELD} text-ellipsis placeholder:text-muted`}
             autocomplete="off"
             autocapitalize="none"
             onInput={(event) => setTyped(event.currentTarget.value)}

@@ -19,6 +19,18 @@ const SHIFT_CARD: Record<string, string> = {
 const SHIFT_LINES =
   "max-lg:relative max-lg:-mx-2 max-lg:px-2 max-lg:before:order-1 max-lg:before:w-full max-lg:after:order-3 max-lg:after:w-full";
 
+/** The card of a page has its state and its start on one line, without titles, and the other values in smaller letters. */
+const PAGE_CARD: Record<string, string> = {
+  state: "max-lg:font-medium",
+  since: "max-lg:grow max-lg:basis-1/2",
+};
+
+/** For some lists: the look of the columns without titles, and that of all others. */
+const CARDS: Partial<Record<ListName, { untitled: Record<string, string>; titled: string }>> = {
+  shifts: { untitled: SHIFT_CARD, titled: "max-lg:order-4" },
+  pages: { untitled: PAGE_CARD, titled: "max-lg:text-xs" },
+};
+
 export function Rows(props: {
   list: ListName;
   title: string;
@@ -65,10 +77,10 @@ export function Rows(props: {
               <Index each={row.cells.slice(1)}>
                 {(cell, at) => {
                   const column = () => props.table.columns[at + 1];
-                  const place = () => (isSchedule() ? SHIFT_CARD[column()?.key ?? ""] : undefined);
+                  const place = () => CARDS[props.list]?.untitled[column()?.key ?? ""];
                   return (
                     <td
-                      class={`min-w-0 lg:px-2 lg:py-2 ${place() ?? (isSchedule() ? "max-lg:order-4" : "")} ${cellText(cell()) === "" ? "max-lg:hidden" : ""}`}
+                      class={`min-w-0 lg:px-2 lg:py-2 ${place() ?? CARDS[props.list]?.titled ?? ""} ${cellText(cell()) === "" ? "max-lg:hidden" : ""}`}
                     >
                       <Show when={hasLabels()}>
                         <span class={`text-xs text-muted lg:hidden ${place() ? "sr-only" : ""}`}>

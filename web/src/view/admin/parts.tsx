@@ -1,14 +1,9 @@
 /** Parts that the tables, the details and the forms share. */
 import { For, type JSX } from "solid-js";
-import type { Cell, ClientZone, Form, ListName } from "../../protocol/generated";
+import type { Cell, Form, ListName } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
-import { localZone } from "../../text/zones";
 import { QUIET_BUTTON } from "../parts/buttonStyles";
 import { cellText } from "./cells";
-
-export function clientZone(): ClientZone {
-  return { name: localZone(), offset: -60 * new Date().getTimezoneOffset() };
-}
 
 export function CellView(props: { cell: Cell | undefined; list: ListName }): JSX.Element {
   const has = (key: string) => typeof props.cell === "object" && props.cell !== null && key in props.cell;

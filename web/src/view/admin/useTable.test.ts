@@ -2,10 +2,12 @@ import { createRoot, createSignal } from "solid-js";
 import { createStore } from "solid-js/store";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import type { Run } from "../../machine/model/actionTypes";
+import { IndexedList } from "../../machine/model/indexedList";
 import { initialState } from "../../machine/model/state";
 import { errorFrame } from "../../machine/testFrames";
 import type { ErrorCode, ServerFrame } from "../../protocol/frames";
-import { ADMIN_REFRESH_MS } from "./useAdminRefresh";
+import type { ListName } from "../../protocol/generated";
+import { ADMIN_REFRESH_MS, PAGES_RELOAD_WAIT_MS } from "./useAdminRefresh";
 import { useTable } from "./useTable";
 
 beforeEach(() => void vi.useFakeTimers());
@@ -14,7 +16,7 @@ afterEach(() => void vi.useRealTimers());
 const pass = (ms = 0) => vi.advanceTimersByTimeAsync(ms);
 
 /** Opens a table at a node that has one row on each page. */
-function openTable() {
+function openTable(list: ListName = "people") {
   const node = { names: ["ann", "ben"], error: null as ErrorCode | null };
   const [state, setState] = createStore(initialState());
   setState("connection", "phase", "up");
@@ -30,7 +32,7 @@ function openTable() {
   const table = createRoot((dispose) => {
     onTestFinished(dispose);
     const zone = () => ({ name: "UTC", offset: 0 });
-    return useTable({ state, run }, { list: () => "people", filter: () => "", zone, isShown });
+    return useTable({ state, run }, { list: () => list, filter: () => "", zone, isShown });
   });
   return {
     ...table,
@@ -86,4 +88,16 @@ test.each([
   node.error = code;
   await pass(ADMIN_REFRESH_MS);
   expect([problem(), names()]).toEqual([code, rows]);
+});
+
+test.each([
+  ["pages", "amy"],
+  ["people", "ann"],
+] as const)("soon after a page has changed, the list of %s shows %s", async (list, name) => {
+  const { node, setState, names } = openTable(list);
+  await pass();
+  node.names = ["amy"];
+  setState("attention", "urgent", new IndexedList());
+  await pass(PAGES_RELOAD_WAIT_MS);
+  expect(names()).toEqual([name]);
 });

@@ -28,6 +28,7 @@ export function useTable({ state, run }: Chat, query: TableQuery) {
   const [wantedPages, setWantedPages] = createSignal(1);
   let isLoading = false;
   let isOutdated = false;
+  let isRefreshDue = false;
 
   const readPages = async (filter: string): Promise<Table | Frame<"error">> => {
     const request = { type: "admin_list", list: query.list(), filter, zone: query.zone() } as const;
@@ -46,18 +47,20 @@ export function useTable({ state, run }: Chat, query: TableQuery) {
   const read = async (): Promise<void> => {
     isLoading = true;
     isOutdated = false;
+    isRefreshDue = false;
     const filter = query.filter();
     const answer = await readPages(filter);
     if (isOutdated) return read();
     isLoading = false;
     setBusy(false);
+    if (isRefreshDue) void read();
     if ("rows" in answer) {
       setProblem(null);
       setTable(answer);
       loadedFilter = filter;
       return;
     }
-    setProblem(answer.message);
+    setProblem(problemText(answer));
     // A schedule is still useful during an outage, but the rows of another filter must not pass for an answer.
     const keepsRows = filter === loadedFilter && TRANSIENT_ERRORS.has(answer.code);
     if (loaded.table && !keepsRows) setLoaded("table", "rows", []);
@@ -67,6 +70,11 @@ export function useTable({ state, run }: Chat, query: TableQuery) {
     setBusy(true);
     setProblem(null);
     if (isLoading) isOutdated = true;
+    else void read();
+  };
+  // Unlike `load`, this shows the answer that is under way, or a storm of changes would let no answer through.
+  const refresh = () => {
+    if (isLoading) isRefreshDue = true;
     else void read();
   };
   const loadMore = () => {
@@ -81,6 +89,12 @@ export function useTable({ state, run }: Chat, query: TableQuery) {
       onCleanup(() => clearTimeout(pause));
     }),
   );
-  useAdminRefresh(state, query.isShown, () => void (isLoading || read()), wantedPages);
+  useAdminRefresh(state, query.list, query.isShown, refresh, wantedPages);
   return { table: () => loaded.table, load, loadMore, problem, isBusy };
+}
+
+/** A node of the previous release cannot read the name of a newer list. */
+function problemText({ code, message }: Frame<"error">): string {
+  const isUnknownList = code === "bad_frame" && message.includes('"list"');
+  return isUnknownList ? "The server is too old for this list: it needs an upgrade." : message;
 }

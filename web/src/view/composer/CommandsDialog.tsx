@@ -25,7 +25,7 @@ export function CommandsDialog(props: { query?: string | undefined }): JSX.Eleme
       >
         <p class="text-muted">
           Type / in the message field to choose one. // begins a text with a slash. After a jump, commands
-          about a message act on the highlighted one.
+          about a message act on the highlighted one. Search to find the commands for administrators.
         </p>
         <input
           type="search"

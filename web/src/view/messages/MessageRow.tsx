@@ -117,7 +117,9 @@ export function MessageRow(props: MessageRowProps): JSX.Element {
       {message().status === "failed" && <SendFailure message={message()} />}
       {own() && state.attention.uncalled.length > 0 && <UncalledWords message={message()} />}
       {own() && state.attention.corrected && <PageAgain message={message()} />}
-      {urgent() && !message().deleted && <UrgentLine urgent={urgent() as UrgentMessage} />}
+      {urgent() && !message().deleted && (
+        <UrgentLine urgent={urgent() as UrgentMessage} inThread={inThread()} />
+      )}
       {isUrgentInCopy() && <OfflineUrgentLine room={props.room} message={message()} />}
       {isBroadcast() && <BroadcastLine id={message().id} inThread={inThread()} />}
       <Reactions message={message()} isUrgent={urgent() !== undefined || isUrgentInCopy()} />

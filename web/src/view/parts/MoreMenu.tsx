@@ -80,6 +80,7 @@ export function UserMenu(): JSX.Element {
     dialogItem("Sign in another device", { kind: "device" }),
     ...(isExternal(state) ? [dialogItem("Archived rooms", { kind: "archived_rooms" })] : []),
     ...(offersSchedule(state) ? [dialogItem("On call", { kind: "shifts" })] : []),
+    dialogItem("Pages", { kind: "pages" }),
     ...(isAdministrator(state.rank) ? [dialogItem("Administration", { kind: "admin", list: "people" })] : []),
     ...formerUserItems(),
     signOutItem,

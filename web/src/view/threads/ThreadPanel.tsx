@@ -24,6 +24,7 @@ import { createActiveMessage } from "../messages/activeMessage";
 import { MessageRow } from "../messages/MessageRow";
 import { formatDay, isNewDay } from "../parts/displayTime";
 import { SidePanel } from "../parts/SidePanel";
+import { PageEventRows } from "./PageEventRows";
 import { repliesText } from "./ThreadSummaryLine";
 import { followThread, requestThreadState } from "../../machine/threads/following";
 import { Divider } from "../messages/Divider";
@@ -59,6 +60,17 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
     return [...sent, ...unsent];
   });
   const byKey = createMemo(() => new Map(messages().map((message) => [keyOf(message), message])));
+  // The events of a page go with its message, if that is deleted, has expired or is ignored.
+  const pageEvents = createMemo(() =>
+    props.thread.pageEvents.filter(({ page }) =>
+      messages().some(({ id, deleted }) => id === page && !deleted),
+    ),
+  );
+  const eventsAfter = (index: number) => {
+    const start = index === 0 ? -Infinity : (messages()[index]?.ts ?? Infinity);
+    const end = messages()[index + 1]?.ts ?? Infinity;
+    return pageEvents().filter(({ at }) => start <= at && at < end);
+  };
   const activeMessage = createActiveMessage();
   const replies = () =>
     messages().filter(({ id, deleted }) => id !== props.thread.threadId && !deleted).length;
@@ -157,8 +169,12 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
                 untrack(byKey).get(key) as Message,
               );
               const previous = () => messages()[index() - 1];
-              const day = () =>
-                isNewDay(previous()?.ts ?? Date.now() * 1000, message().ts) ? formatDay(message().ts) : "";
+              const eventAbove = () => (index() > 0 ? eventsAfter(index() - 1).at(-1) : undefined);
+              const timeAbove = () => eventAbove()?.at ?? previous()?.ts ?? Date.now() * 1000;
+              const day = () => (isNewDay(timeAbove(), message().ts) ? formatDay(message().ts) : "");
+              const isBelowLine = () =>
+                index() <= 1 || day() !== "" || firstUnread() === message().id || eventAbove() !== undefined;
+              const events = createMemo(() => eventsAfter(index()));
               return (
                 <>
                   <p class="px-4 pt-1 text-xs font-medium text-muted empty:hidden">{day() || undefined}</p>
@@ -166,9 +182,7 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
                   <MessageRow
                     room={props.thread}
                     message={message()}
-                    previous={
-                      index() > 1 && day() === "" && firstUnread() !== message().id ? previous() : undefined
-                    }
+                    previous={isBelowLine() ? undefined : previous()}
                     active={activeMessage.isActive(key)}
                     isTabStop={index() === messages().length - 1}
                   />
@@ -180,6 +194,7 @@ export function ThreadPanel(props: { thread: Room }): JSX.Element {
                       <span class="h-px flex-1 bg-line" />
                     </p>
                   </Show>
+                  {events().length > 0 && <PageEventRows events={events()} since={message().ts} />}
                 </>
               );
             }}

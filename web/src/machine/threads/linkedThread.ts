@@ -1,0 +1,13 @@
+/** Opens a thread of any room by the id of one of its messages. */
+import { hasNode } from "../model/state";
+import type { UpdateContext } from "../model/updateContext";
+import { jumpToMessage, openMessageLink } from "../rooms/jump";
+import { openThread } from "./threads";
+
+export function openLinkedThread(context: UpdateContext, id: string): void {
+  if (!hasNode(context.state)) return context.showToast("There is no connection at the moment.", "warn");
+  openMessageLink(context, id, (context, room, found) => {
+    jumpToMessage(context, room, found);
+    openThread(context, found);
+  });
+}
