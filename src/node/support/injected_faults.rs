@@ -86,6 +86,10 @@ pub enum InjectedFault {
     StopsAfterAnHour,
     /// Sends each new page to a phone at once.
     NeverCollectsPages,
+    /// Counts the rounds from before a snooze for the time after it.
+    SnoozeKeepsRounds,
+    /// Lets an acknowledgement from before a snooze count after it.
+    SnoozeKeepsAcknowledgement,
 }
 
 #[cfg(not(test))]

@@ -127,9 +127,9 @@ pub struct Deferral {
     pub at: Ts,
     pub to: Uid,
     pub until: Ts,
-    /// The acknowledgement that it has replaced, for the page's timeline.
-    #[serde(skip_serializing_if = "Option::is_none", default)]
-    pub replaced: Option<Acknowledgement>,
+    /// The acknowledgements that its node knew of, the earliest first. They no longer count, whatever clock has dated them.
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
+    pub replaced: Vec<Acknowledgement>,
 }
 
 impl Deferral {

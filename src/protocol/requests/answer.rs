@@ -567,7 +567,6 @@ pages! {
     Unread [rooms] next String;
     Directory [people, apps] next String;
     RoomMembers [members] next String;
-    AdminTable [rows] next String;
     WaysIn [ways] next String;
     Mentions [messages, unread] next Ts;
     FollowedThreads [threads] next Ts;
@@ -578,6 +577,23 @@ pages! {
     RoomFiles [messages] more Ts;
     AuditLog [entries] more Ts;
     Audit [entries] more Ts;
+}
+
+/// The notes of the first answer count, because only that one sums up the list.
+impl Page for AdminTable {
+    type Position = String;
+
+    fn next(&self) -> Option<String> {
+        self.next.clone()
+    }
+
+    fn with_earlier(mut self, earlier: Option<Self>) -> Self {
+        if let Some(earlier) = earlier {
+            self.rows.splice(..0, earlier.rows);
+            self.notes = earlier.notes;
+        }
+        self
+    }
 }
 
 impl Page for Thread {

@@ -68,8 +68,11 @@ async fn another_host_pages_although_its_message_also_lists_the_paused_one() {
 #[tokio::test]
 async fn a_plain_message_of_the_app_pages_when_the_pause_is_ended() {
     let mut team = start("1h", "backup").await;
-    team.post("?urgent=oncall", json!({"text": "the backup has failed"}))
-        .await;
+    team.post(
+        "?urgent=oncall&when=always",
+        json!({"text": "the backup has failed"}),
+    )
+    .await;
     team.wait_for_states(&["acknowledged"]).await;
     pause(&mut team, "off", "").await;
     team.next_push("ann", "5").await;

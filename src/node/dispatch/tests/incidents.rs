@@ -179,6 +179,25 @@ async fn the_list_begins_with_what_waits_and_ends_with_its_figures() {
 }
 
 #[tokio::test]
+async fn answers_of_one_row_go_through_the_same_list() {
+    let mut team = SmallTeam::start().await;
+    page(&mut team, "open").await;
+    for text in ["first", "second", "third"] {
+        let id = page(&mut team, text).await;
+        act(&mut team, "bob", "urgent", &id, r#","on":false"#).await;
+    }
+    let mut after = Null;
+    for text in ["open", "third", "second", "first"] {
+        let request = format!(r#"admin_list "list":"pages","limit":1,"after":{after}"#);
+        let table = team.ask("eve", &request).await;
+        assert_eq!(column(&table, "page"), [text]);
+        after = table["next"].clone();
+    }
+    assert_eq!(after, Null);
+    team.stop().await;
+}
+
+#[tokio::test]
 async fn only_the_people_of_a_conversation_find_its_page() {
     let mut team = SmallTeam::start().await;
     let sent = team

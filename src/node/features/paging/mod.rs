@@ -114,8 +114,14 @@ impl<'a> Paging<'a> {
     }
 
     /// Returns the people whose reaction acknowledges the page.
-    pub(crate) fn may_acknowledge(&self, page: &Urgent) -> HashSet<Uid> {
+    fn may_acknowledge(&self, page: &Urgent) -> HashSet<Uid> {
         self.responders(page).may_acknowledge
+    }
+
+    /// Returns the person whose acknowledgement counts.
+    pub(crate) async fn acknowledged_by(&self, page: Urgent) -> Result<Option<Uid>, StoreError> {
+        let state = self.urgent_states(vec![page]).await?.pop();
+        Ok(state.and_then(|state| state.acknowledged_by))
     }
 
     /// Returns the timelines of the pages among these messages, as one, the oldest event first.

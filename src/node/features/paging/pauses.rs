@@ -48,20 +48,42 @@ pub(super) fn covering<'a>(
     each?.into_iter().min_by_key(|pause| pause.until)
 }
 
+/// Returns the pause with the end of those without words that follow it without a gap.
+pub(super) fn prolonged<'a>(pause: &Pause, all: impl Iterator<Item = &'a Pause>) -> Pause {
+    let mut later =
+        Vec::from_iter(all.filter(|other| other.matching.is_empty() && other.until > pause.until));
+    later.sort_by_key(|other| other.from);
+    let mut pause = pause.clone();
+    for other in later {
+        if other.from <= pause.until {
+            pause.until = pause.until.max(other.until);
+        }
+    }
+    pause
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    fn pause(matching: &str, from: i64, until: i64) -> Pause {
+        Pause {
+            app: Uid::parse("uidapp").unwrap(),
+            created: Ts(from),
+            by: None,
+            from: Ts(from),
+            until: Ts(until),
+            matching: matching.to_owned(),
+        }
+    }
+
     /// Takes each pause's words and its end. All have begun at 0. Returns until when a page from 5 stays silent.
     fn silent_until(pauses: &[(&str, i64)], subjects: &[&str]) -> Option<i64> {
-        let pauses = Vec::from_iter(pauses.iter().map(|(matching, until)| Pause {
-            app: Uid::parse("uidapp").unwrap(),
-            created: Ts(0),
-            by: None,
-            from: Ts(0),
-            until: Ts(*until),
-            matching: (*matching).to_owned(),
-        }));
+        let pauses = Vec::from_iter(
+            pauses
+                .iter()
+                .map(|(matching, until)| pause(matching, 0, *until)),
+        );
         let subjects = Vec::from_iter(subjects.iter().map(|subject| (*subject).to_owned()));
         covering(pauses.iter(), &subjects, Ts(5)).map(|pause| pause.until.0)
     }
@@ -92,6 +114,13 @@ mod tests {
     fn only_a_pause_without_words_covers_unknown_alerts_and_the_heartbeat() {
         assert_eq!(silent_until(&[("db1", 9)], &[]), None);
         assert_eq!(silent_until(&[("", 9)], &[]), Some(9));
+    }
+
+    #[test]
+    fn a_page_also_waits_for_a_pause_of_the_whole_app_that_runs_at_the_end_of_its_own() {
+        let own = pause("db1", 0, 5);
+        let others = [pause("db2", 1, 20), pause("", 4, 8), pause("", 9, 30)];
+        assert_eq!(prolonged(&own, others.iter()).until, Ts(8));
     }
 
     #[test]

@@ -93,8 +93,8 @@ async fn keep_pins_and_acknowledgements(shared: &Shared, people: &[Uid]) -> Resu
         let Some(page) = shared.accounts.urgent(&message.id).await? else {
             continue;
         };
-        let responders = shared.paging().may_acknowledge(&page);
-        if people.iter().any(|uid| responders.contains(uid)) {
+        let taker = shared.paging().acknowledged_by(page.clone()).await?;
+        if taker.is_some_and(|uid| people.contains(&uid)) {
             own_messages::react_as_chat(shared, page.room, page.id, ACKNOWLEDGED, true).await?;
         }
     }

@@ -184,7 +184,7 @@ fn outdated(field: &FormField, now: &FormValue) -> Refusal {
         text => format!("changed this to \"{text}\""),
     };
     invalid(format!(
-        "{}: somebody has {change} since you opened the form. Nothing was saved, so open the form again",
+        "{}: somebody has {change} since you opened the form. Nothing was saved",
         field.label
     ))
 }

@@ -91,6 +91,17 @@ impl Reader {
         times.collect()
     }
 
+    pub(crate) fn has_removed_reaction(
+        &self,
+        id: &MessageId,
+        emoji: &str,
+    ) -> Result<bool, StoreError> {
+        let mut select = self.conn().prepare_cached(
+            "SELECT 1 FROM reactions WHERE uid = ?1 AND nonce = ?2 AND emoji = ?3 AND NOT active",
+        )?;
+        Ok(select.exists((id.uid().as_str(), id.nonce().as_str(), emoji))?)
+    }
+
     /// Returns who has reacted to a message with what, the earliest first. Imported reactions are left out.
     pub(crate) fn own_reactions(&self, id: &MessageId) -> Result<Vec<(Uid, String)>, StoreError> {
         let mut select = self.conn().prepare_cached(

@@ -13,11 +13,12 @@ use chat_protocol::times::parse_seconds;
 use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid};
 
 use super::{page_actions, pausing};
+use crate::accounts::facts::Urgent;
 use crate::features::paging::pages::statistics::summary;
 use crate::features::paging::pages::timeline::{Timeline, length_text};
 use crate::handler::admin::{Admin, Query, invalid};
 use crate::shared::Shared;
-use crate::store::Reader;
+use crate::store::{Reader, StoreError};
 
 /// New columns go last, because scripts read the earlier ones by their position.
 const COLUMNS: &[(&str, &str)] = &[
@@ -36,6 +37,14 @@ const STATES: [&str; 5] = ["open", "snoozed", "paused", "acknowledged", "resolve
 
 const PERIOD_DEFAULT: Duration = days(7);
 
+/// The parts of the list, in their order.
+#[derive(Clone, Copy)]
+enum Part {
+    Waiting,
+    Taken,
+    Resolved,
+}
+
 pub(crate) async fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal> {
     let viewer = viewer(admin)?.clone();
     let since = parse_since(admin, query.take("since").as_deref())?;
@@ -47,9 +56,15 @@ pub(crate) async fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, R
     ];
     let node = Arc::clone(admin.shared);
     let reading = viewer.clone();
+    // The first answer has the figures, and so reads all pages. So does a search among them.
+    let further = query.after.clone().filter(|_| query.words.is_empty());
+    let limit = query.limit;
     let read = move |reader: &Reader| {
-        node.paging()
-            .timelines_since(reader, since, |page| may_read(&node, &page.room, &reading))
+        let is_visible = |page: &Urgent| may_read(&node, &page.room, &reading);
+        match further {
+            Some(after) => next_timelines(&node, reader, since, is_visible, &after, limit + 1),
+            None => node.paging().timelines_since(reader, since, is_visible),
+        }
     };
     let timelines = admin.shared.store.read(read).await?;
     let filter = query.filter(&table)?;
@@ -60,12 +75,38 @@ pub(crate) async fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, R
     let keyed = listed.iter().map(|timeline| order(timeline)).zip(rows);
     query.fill(&mut table, keyed.collect(), Row::clone)?;
     pausing::add_to(admin, &mut table);
-    let figures = summary(listed.iter().copied(), &admin.zone);
-    table.notes.push(format!(
-        "Unresolved, or since {}: {figures}",
-        admin.format_time(since)
-    ));
+    if query.after.is_none() {
+        let figures = summary(listed.iter().copied(), &admin.zone);
+        table.notes.push(format!(
+            "Unresolved, or since {}: {figures}",
+            admin.format_time(since)
+        ));
+    }
     Ok(table)
+}
+
+/// Returns the unresolved pages, and up to `count` resolved ones that follow the cursor. It reads no other messages.
+fn next_timelines(
+    shared: &Shared,
+    reader: &Reader,
+    since: Ts,
+    is_visible: impl Fn(&Urgent) -> bool,
+    after: &str,
+    count: usize,
+) -> Result<Vec<Timeline>, StoreError> {
+    let mut pages = shared.accounts.urgent_since(reader, since)?;
+    pages.retain(is_visible);
+    let (mut resolved, unresolved): (Vec<_>, Vec<_>) =
+        pages.into_iter().partition(Urgent::is_resolved);
+    resolved.retain(|page| key(Part::Resolved, page).as_str() > after);
+    resolved.sort_by_cached_key(|page| key(Part::Resolved, page));
+    let read = |page| shared.paging().timeline_of(reader, page).transpose();
+    let resolved = resolved.into_iter().filter_map(read).take(count);
+    unresolved
+        .into_iter()
+        .filter_map(read)
+        .chain(resolved)
+        .collect()
 }
 
 pub(crate) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refusal> {
@@ -134,12 +175,16 @@ fn parse_since(admin: &Admin<'_>, typed: Option<&str>) -> Result<Ts, Refusal> {
 
 fn order(timeline: &Timeline) -> String {
     let part = match &timeline.state {
-        Some(state) if state.state.waits() => 0,
-        Some(_) => 1,
-        None => 2,
+        Some(state) if state.state.waits() => Part::Waiting,
+        Some(_) => Part::Taken,
+        None => Part::Resolved,
     };
-    let age = i64::MAX.saturating_sub(timeline.page.since.0);
-    format!("{part} {age:020} {}", timeline.page.id)
+    key(part, &timeline.page)
+}
+
+fn key(part: Part, page: &Urgent) -> String {
+    let age = i64::MAX.saturating_sub(page.since.0);
+    format!("{} {age:020} {}", part as u8, page.id)
 }
 
 fn row(admin: &Admin<'_>, viewer: &Uid, timeline: &Timeline) -> Row {

@@ -13,7 +13,7 @@ use chat_protocol::version::WITH_SNOOZING;
 use chat_protocol::{ErrorCode, Refusal, RoomKey, RoomName, Ts, Uid, UserName};
 
 use super::fields::parse_moment;
-use crate::features::paging::on_call::{NEVER, format_time};
+use crate::features::paging::on_call::format_time;
 use crate::handler::admin::{
     Admin, Attempt, Outcome, invalid, report, unchanged, unconfirmed_line,
 };
@@ -22,7 +22,7 @@ use crate::shared::own_messages::{self, nonce_of};
 
 const MATCHING_CHARS_MAX: usize = 100;
 
-/// Maximum new pauses of one app in a day, because members can make them, and facts stay for good.
+/// Maximum changes of the pauses of one app in a day, because members can make them, and facts stay for good.
 const PER_DAY_MAX: usize = 100;
 
 struct App {
@@ -50,7 +50,10 @@ pub(crate) async fn pause(
     let all = shared
         .accounts
         .read(|accounts| Vec::from_iter(accounts.pauses.of_app(&app.uid).cloned()));
-    if all.iter().filter(|pause| pause.created > now - DAY).count() >= PER_DAY_MAX {
+    let changes = shared
+        .accounts
+        .read(|accounts| accounts.pauses.changes_since(&app.uid, now - DAY));
+    if changes >= PER_DAY_MAX {
         let why = format!(
             "{} was paused {PER_DAY_MAX} times within a day, which is the limit",
             app.name
@@ -211,20 +214,8 @@ fn pausable(admin: &Admin<'_>, typed: &str) -> Result<App, Refusal> {
 }
 
 fn may_pause(admin: &Admin<'_>) -> bool {
-    let paging = admin.shared.paging();
-    let is_paged = |uid: &Uid| {
-        admin.shared.accounts.read(|accounts| {
-            let groups = accounts.groups.for_paging();
-            groups
-                .iter()
-                .any(|group| accounts.groups.members_at(group, NEVER).contains(uid))
-        })
-    };
-    admin.require_administrator().is_ok()
-        || admin
-            .actor
-            .uid()
-            .is_some_and(|uid| is_paged(uid) || !paging.rotations_of(uid).is_empty())
+    let rotates = |uid: &Uid| !admin.shared.paging().rotations_of(uid).is_empty();
+    admin.require_administrator().is_ok() || admin.actor.uid().is_some_and(rotates)
 }
 
 /// A member must not silence pages in a room that they cannot read. Administrators see all apps.

@@ -69,8 +69,8 @@ pub(super) struct Page {
     pub since: Ts,
     pub resolved_at: Option<Ts>,
     pub acknowledged_by: Option<Uid>,
-    /// Somebody has snoozed it or handed it over, and so expects it to ring.
-    pub is_deferred: bool,
+    /// Somebody has snoozed it, handed it over or removed an acknowledgement, and so expects it to ring.
+    pub was_reopened: bool,
     /// Version 0.7.0 has made it, and it has stopped ringing without an answer.
     pub has_stopped: bool,
     /// Whether its fact names the group.

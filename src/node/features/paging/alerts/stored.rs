@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use chat_protocol::paging::report::Report;
 use chat_protocol::register::alerts::{AlertGroup, History, LeftOut, Record, RecordStatus};
-use chat_protocol::requests::Firing;
+use chat_protocol::requests::{ACKNOWLEDGED, Firing};
 use chat_protocol::time::{DAY, micros};
 use chat_protocol::{MessageId, Nonce, Ts, Uid, VersionVector};
 
@@ -52,7 +52,7 @@ impl Stored<'_> {
                 since: urgent.since,
                 resolved_at: None,
                 acknowledged_by: None,
-                is_deferred: !urgent.deferrals.is_empty(),
+                was_reopened: !urgent.deferrals.is_empty(),
                 has_stopped: false,
                 names_group: true,
             };
@@ -145,7 +145,7 @@ impl Source for Stored<'_> {
             since: urgent.since,
             resolved_at: urgent.resolved_at,
             acknowledged_by: None,
-            is_deferred: !urgent.deferrals.is_empty(),
+            was_reopened: !urgent.deferrals.is_empty(),
             has_stopped: false,
             names_group: urgent.cause.alerts.is_some(),
         };
@@ -158,6 +158,10 @@ impl Source for Stored<'_> {
                 && first_hour_is_over
                 && state.acknowledged_by.is_none();
             page.acknowledged_by = state.acknowledged_by;
+            // The removal of the reaction may arrive before the fact of its snooze.
+            page.was_reopened |= self
+                .reader
+                .has_removed_reaction(&state.urgent.id, ACKNOWLEDGED)?;
         }
         Ok(Some(page))
     }

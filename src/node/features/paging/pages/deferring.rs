@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use chat_protocol::fact::on_call::Deferral;
+use chat_protocol::fact::on_call::{Acknowledgement, Deferral};
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::requests::{ACKNOWLEDGED, Urgency};
 use chat_protocol::time::days;
@@ -11,13 +11,12 @@ use chat_protocol::{ErrorCode, MessageId, Refusal, Ts, Uid};
 
 use crate::accounts::ALARMS_APP;
 use crate::accounts::facts::Urgent;
-use crate::clock::unless_future;
 use crate::features::mentions;
 use crate::features::paging::Paging;
 use crate::features::paging::requests::messages::react;
 use crate::handler::wait_for_confirmations;
 use crate::shared::own_messages;
-use crate::store::{Reader, StoreError};
+use crate::store::Reader;
 
 /// A longer snooze would outlast the shift of the person for whom it rings.
 const SNOOZE_MAX: Duration = days(7);
@@ -73,30 +72,18 @@ impl Paging<'_> {
         let alone = self.state.changing_pages.lock().await;
         let mut page = self.deferrable(id, by).await?;
         self.check_receiver(&page, to)?;
-        let node = shared.to_arc().ok_or(StoreError::Closed)?;
-        let read = page.clone();
-        let (replaced, reactions) = shared
-            .store
-            .read(move |reader: &Reader| {
-                let paging = node.paging();
-                let people = paging.may_acknowledge(&read);
-                let wait = paging.wait_of(&read);
-                let first =
-                    paging.acknowledgement(reader, &read, &wait, |uid| people.contains(uid))?;
-                let mut all = reader.reaction_times(&read.id, ACKNOWLEDGED)?;
-                all.retain(|(uid, _)| people.contains(uid) || *uid == *ALARMS_APP);
-                Ok((first, all))
-            })
-            .await?;
+        let message = id.clone();
+        let read = move |reader: &Reader| reader.reaction_times(&message, ACKNOWLEDGED);
+        let reactions = shared.store.read(read).await?.into_iter();
+        let people = self.may_acknowledge(&page);
+        let answers = reactions.filter(|(uid, _)| people.contains(uid) || *uid == *ALARMS_APP);
         let now = shared.now();
-        // Another node's clock may have dated a reaction slightly ahead.
-        let times = reactions.iter().map(|(_, at)| unless_future(*at, now));
         let deferral = Deferral {
             by: by.clone(),
-            at: times.fold(now, Ts::max),
+            at: now,
             to: to.clone(),
             until: until.unwrap_or(now),
-            replaced,
+            replaced: answers.map(|(by, at)| Acknowledgement { by, at }).collect(),
         };
         let change = Change::UrgentDeferred {
             id: id.clone(),
@@ -104,8 +91,8 @@ impl Paging<'_> {
         };
         shared.decide(Author::Machine, "", vec![change]).await?;
         drop(alone);
-        for (uid, _) in reactions {
-            self.remove_acknowledgement(&page, &uid).await;
+        for answer in &deferral.replaced {
+            self.remove_acknowledgement(&page, &answer.by).await;
         }
         wait_for_confirmations(shared).await;
         page.deferrals.push(deferral);

@@ -180,12 +180,13 @@ impl Paging<'_> {
         may_acknowledge: impl Fn(&Uid) -> bool,
     ) -> Result<Option<Acknowledgement>, StoreError> {
         let now = self.shared.now();
-        let reactions = reader.reaction_times(&page.id, ACKNOWLEDGED)?;
+        let reactions = reader.reaction_times(&page.id, ACKNOWLEDGED)?.into_iter();
+        let mut answers = reactions.map(|(by, at)| Acknowledgement { by, at });
         // The chat's own reaction stands for that of an erased person.
-        let first = reactions.into_iter().find(|(uid, at)| {
-            wait.is_answered_by(*at, now) && (*uid == *ALARMS_APP || may_acknowledge(uid))
-        });
-        Ok(first.map(|(by, at)| Acknowledgement { by, at }))
+        Ok(answers.find(|answer| {
+            wait.is_answered_by(answer, now)
+                && (answer.by == *ALARMS_APP || may_acknowledge(&answer.by))
+        }))
     }
 
     /// Returns `None` if the user may not read the message.

@@ -204,7 +204,7 @@ impl Paging<'_> {
     fn escalation_time(&self, urgent: &Urgent, wait: &Wait, person: &Uid) -> Duration {
         let of_groups = urgent.cause.groups.iter().filter_map(|group| {
             let roster = self.roster(group);
-            roster.schedule().rotation_at(wait.since)?.escalate_s
+            roster.schedule().rotation_at(self.shared.now())?.escalate_s
         });
         let usual = Duration::from_secs(of_groups.min().unwrap_or(ESCALATE_DEFAULT_S).into());
         match self.reach_in(urgent, wait, person) {

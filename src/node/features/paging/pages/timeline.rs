@@ -140,7 +140,7 @@ impl Paging<'_> {
             ),
         }];
         for deferral in &page.deferrals {
-            let replaced = deferral.replaced.clone();
+            let replaced = deferral.replaced.first().cloned();
             steps.extend(replaced.map(|answer| (answer.at, Step::Acknowledged(answer.by))));
             let by = deferral.by.clone();
             let step = if deferral.is_handover() {
@@ -151,7 +151,7 @@ impl Paging<'_> {
             } else {
                 Step::Snoozed(by, deferral.until.since(deferral.at))
             };
-            steps.push((deferral.at.min(deferral.until), step));
+            steps.push((deferral.at, step));
         }
         steps.extend(delivery_steps(&page, deliveries));
         let was_paged = |uid: &Uid| {

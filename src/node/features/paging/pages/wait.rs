@@ -1,13 +1,15 @@
 //! A page's present wait for an answer. The first one begins with the page, or at the end of its app's pause. Each snooze
 //! and each handover begins another, which rings and escalates like a new page.
 
-use chat_protocol::fact::on_call::{Deferral, Pause};
+use chat_protocol::fact::on_call::{Acknowledgement, Deferral, Pause};
 use chat_protocol::{MessageId, Ts};
 
 use crate::accounts::facts::Urgent;
 use crate::clock::is_future;
 use crate::features::paging::Paging;
+use crate::features::paging::pauses::prolonged;
 use crate::shared::own_messages::nonce_of;
+use crate::support::injected_faults::{InjectedFault, is_injected};
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Wait {
@@ -54,8 +56,14 @@ impl Wait {
         } else {
             end.max(page.since)
         };
+        let id = if is_injected(InjectedFault::SnoozeKeepsRounds) {
+            page.id.clone()
+        } else {
+            let nonce = nonce_of(&format!("{} {} {}", page.id, made.0, end.0));
+            MessageId::new(&page.id.uid(), &nonce)
+        };
         Wait {
-            id: MessageId::new(&page.id.uid(), &nonce_of(&format!("{} {}", page.id, end.0))),
+            id,
             since,
             unanswered_since: since,
             cause,
@@ -74,10 +82,13 @@ impl Wait {
         }
     }
 
-    /// Returns whether an acknowledgement of this time answers this wait, and not an earlier one.
-    pub(crate) fn is_answered_by(&self, acknowledged_at: Ts, now: Ts) -> bool {
-        self.deferral()
-            .is_none_or(|deferral| acknowledged_at > deferral.at || is_future(deferral.at, now))
+    /// Returns whether the acknowledgement answers this wait, and not an earlier one.
+    pub(crate) fn is_answered_by(&self, answer: &Acknowledgement, now: Ts) -> bool {
+        let counts = |deferral: &Deferral| {
+            let is_later = answer.at > deferral.at || is_future(deferral.at, now);
+            is_later && !deferral.replaced.contains(answer)
+        };
+        self.deferral().is_none_or(counts) || is_injected(InjectedFault::SnoozeKeepsAcknowledgement)
     }
 }
 
@@ -94,9 +105,11 @@ impl Paging<'_> {
 
     pub(in crate::features::paging) fn pause_of(&self, page: &Urgent) -> Option<Pause> {
         let created = page.cause.pause?;
-        self.shared
-            .accounts
-            .read(|accounts| accounts.pauses.get(&page.source(), created).cloned())
+        let app = page.source();
+        self.shared.accounts.read(|accounts| {
+            let own = accounts.pauses.get(&app, created)?;
+            Some(prolonged(own, accounts.pauses.of_app(&app)))
+        })
     }
 }
 
@@ -114,6 +127,10 @@ mod tests {
         Uid::parse("uidann").unwrap()
     }
 
+    fn answer(at: Ts) -> Acknowledgement {
+        Acknowledgement { by: ann(), at }
+    }
+
     /// Returns a page from noon, with a snooze of half an hour from each of these times.
     fn page(snoozes: &[Ts]) -> Urgent {
         let snooze = |at: &Ts| Deferral {
@@ -121,7 +138,7 @@ mod tests {
             at: *at,
             to: ann(),
             until: *at + 30 * MINUTE,
-            replaced: None,
+            replaced: Vec::new(),
         };
         Urgent {
             id: MessageId::parse("uidapp.1").unwrap(),
@@ -141,6 +158,9 @@ mod tests {
         let now = NOON + HOUR;
         let ids = [&[][..], &[NOON], &[NOON, now]].map(|at| Wait::of(&page(at), None, now).id);
         assert_eq!(ids[0], page(&[]).id);
+        let mut same_end = page(&[NOON, NOON + MINUTE]);
+        same_end.deferrals[1].until = same_end.deferrals[0].until;
+        assert_ne!(Wait::of(&same_end, None, now).id, ids[1]);
         assert!(ids[1] != ids[0] && ids[2] != ids[0] && ids[2] != ids[1]);
     }
 
@@ -148,14 +168,21 @@ mod tests {
     fn only_an_acknowledgement_after_the_snooze_answers_its_wait() {
         let snoozed = NOON + MINUTE;
         let wait = Wait::of(&page(&[snoozed]), None, snoozed);
-        assert!(!wait.is_answered_by(snoozed, snoozed));
-        assert!(wait.is_answered_by(snoozed.just_after(), snoozed));
+        assert!(!wait.is_answered_by(&answer(snoozed), snoozed));
+        assert!(wait.is_answered_by(&answer(snoozed.just_after()), snoozed));
+    }
+
+    #[test]
+    fn a_replaced_acknowledgement_does_not_count_although_a_clock_has_dated_it_ahead() {
+        let mut page = page(&[NOON]);
+        page.deferrals[0].replaced = vec![answer(NOON + HOUR)];
+        assert!(!Wait::of(&page, None, NOON).is_answered_by(&answer(NOON + HOUR), NOON));
     }
 
     #[test]
     fn a_snooze_from_a_clock_that_is_far_ahead_neither_silences_the_page_nor_blocks_its_answer() {
         let wait = Wait::of(&page(&[NOON + 365 * DAY]), None, NOON);
         assert!(!wait.is_ahead(NOON));
-        assert!(wait.is_answered_by(NOON, NOON));
+        assert!(wait.is_answered_by(&answer(NOON), NOON));
     }
 }

@@ -19,19 +19,26 @@ pub(super) fn may_be_over(shared: &Shared, page: &Urgent, state: Option<&UrgentS
     }
     match state {
         Some(state) if state.rings_at().is_some() => false,
+        // Somebody may have snoozed it on the other side of a partition.
         Some(state) if state.state == Urgency::Acknowledged => {
-            page.cause.rings_on && page.cause.overdue.is_none() && is_a_day_ago(shared, page.since)
+            page.cause.rings_on
+                && page.cause.overdue.is_none()
+                && is_a_day_ago(shared, page.since)
+                && !is_cut_off(shared)
         }
         Some(state) => state.state == Urgency::Resolved && state.text.is_empty(),
         // The message has expired, unless this node may only have missed it.
         None => {
-            let is_cut_off = matches!(
-                shared.health.fitness(),
-                Fitness::Isolated | Fitness::Minority
-            );
-            is_a_day_ago(shared, page.since) && !is_cut_off && !shared.store.is_damaged()
+            is_a_day_ago(shared, page.since) && !is_cut_off(shared) && !shared.store.is_damaged()
         }
     }
+}
+
+fn is_cut_off(shared: &Shared) -> bool {
+    matches!(
+        shared.health.fitness(),
+        Fitness::Isolated | Fitness::Minority
+    )
 }
 
 /// It tries only once, because the job looks at the page again after a round.

@@ -55,9 +55,9 @@ impl Draft {
         let siblings = self.siblings();
         let is_live = |message: &Message| message.page.is_some() && message.over_since().is_none();
         for (index, message) in self.messages.iter().enumerate() {
-            let is_deferred = message.page.as_ref().is_some_and(|page| page.is_deferred);
+            let was_reopened = message.page.as_ref().is_some_and(|page| page.was_reopened);
             let Some(post) = message.shown().filter(|_| {
-                is_live(message) && message.acknowledged_by().is_none() && !is_deferred
+                is_live(message) && message.acknowledged_by().is_none() && !was_reopened
             }) else {
                 continue;
             };

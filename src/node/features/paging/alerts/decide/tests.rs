@@ -130,7 +130,7 @@ impl Node {
                         since: now,
                         resolved_at: None,
                         acknowledged_by: None,
-                        is_deferred: false,
+                        was_reopened: false,
                         has_stopped: false,
                         names_group: true,
                     };
@@ -213,7 +213,7 @@ impl Node {
                 since: minute(0),
                 resolved_at: None,
                 acknowledged_by: None,
-                is_deferred: false,
+                was_reopened: false,
                 has_stopped,
                 names_group: false,
             },

@@ -4,18 +4,24 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{Excluded, Included};
 use std::ops::Range;
 
+use chat_protocol::fact::on_call::{Acknowledgement, Deferral, PageCause, Pause};
 use chat_protocol::register::alerts::Record;
 use chat_protocol::soft::SoftRow;
-use chat_protocol::{Nonce, Ts, Uid, VersionVector};
+use chat_protocol::{MessageId, Nonce, RoomKey, Ts, Uid, VersionVector};
 
-use super::people::PEOPLE;
+use super::people::{PEOPLE, number_of};
+use crate::accounts::facts::Urgent;
 use crate::features::paging::alerts::group::{Page, Post, Source};
+use crate::features::paging::on_call::NEVER;
+use crate::features::paging::pages::wait::Wait;
 use crate::store::StoreError;
 
 #[derive(Clone, Debug)]
 pub enum Write {
     Message(Nonce, MessageWrite),
     Rows(Vec<SoftRow>),
+    /// Each monitor stands for an app of its own here.
+    Pause(Pause),
 }
 
 #[derive(Clone, Debug)]
@@ -24,7 +30,8 @@ pub enum MessageWrite {
     Edit(String),
     Delete,
     Acknowledge(Uid),
-    Begin { person: usize },
+    Defer(Deferral),
+    Begin { person: usize, pause: Option<Ts> },
     Resolve,
 }
 
@@ -35,6 +42,8 @@ pub struct StoredGroup {
     firing: BTreeSet<Uid>,
     pub messages: BTreeMap<Nonce, StoredMessage>,
     pub unresolved: BTreeSet<Nonce>,
+    /// By the times of their creation, each with the time of its last fact.
+    pauses: BTreeMap<Ts, (Ts, Pause)>,
 }
 
 #[derive(Default)]
@@ -42,6 +51,12 @@ pub struct StoredMessage {
     sent: Option<(Ts, String)>,
     edited: Option<(Ts, String)>,
     deleted_at: Option<Ts>,
+    /// The latest one.
+    acknowledgement: Option<(Ts, Uid)>,
+    /// By the times of their facts.
+    deferrals: BTreeMap<Ts, Deferral>,
+    pause: Option<Ts>,
+    /// `None` again after a snooze or a handover.
     pub acknowledged_by: Option<Uid>,
     /// When its page began, and for whom.
     pub page: Option<(Ts, usize)>,
@@ -53,6 +68,16 @@ impl StoredGroup {
     pub fn store(&mut self, write: &Write, ts: Ts) -> bool {
         match write {
             Write::Rows(rows) => rows.iter().filter(|row| self.store_row(row)).count() > 0,
+            Write::Pause(pause) => {
+                if self
+                    .pauses
+                    .get(&pause.created)
+                    .is_none_or(|(stored, _)| *stored < ts)
+                {
+                    self.pauses.insert(pause.created, (ts, pause.clone()));
+                }
+                true
+            }
             Write::Message(nonce, write) => {
                 let message = self.messages.entry(nonce.clone()).or_default();
                 message.store(write, ts);
@@ -61,9 +86,49 @@ impl StoredGroup {
                 } else {
                     self.unresolved.remove(nonce);
                 }
+                self.judge_acknowledgement(nonce);
                 true
             }
         }
+    }
+
+    pub fn pauses(&self) -> impl Iterator<Item = &Pause> {
+        self.pauses.values().map(|(_, pause)| pause)
+    }
+
+    /// Returns the page's present wait, and the person for whom it rings then. No clock here is wrong enough to void a snooze.
+    pub fn wait(&self, nonce: &Nonce) -> Option<(Wait, usize)> {
+        let message = &self.messages[nonce];
+        let (since, first) = message.page?;
+        let app = Uid::parse("uidapp").unwrap();
+        let page = Urgent {
+            id: MessageId::new(&app, nonce),
+            room: RoomKey::direct(&app, &app),
+            people: Vec::new(),
+            since,
+            cause: PageCause::default(),
+            resolved_at: None,
+            resolved_by: None,
+            deferrals: message.deferrals.values().cloned().collect(),
+            deliveries: Vec::new(),
+        };
+        let pause = message.pause.and_then(|created| self.pauses.get(&created));
+        let wait = Wait::of(&page, pause.map(|(_, pause)| pause), NEVER);
+        let person = wait
+            .deferral()
+            .map_or(first, |deferral| number_of(&deferral.to));
+        Some((wait, person))
+    }
+
+    fn judge_acknowledgement(&mut self, nonce: &Nonce) {
+        let wait = self.wait(nonce);
+        let message = self.messages.get_mut(nonce).unwrap();
+        let answer = message.acknowledgement();
+        let counts = |answer: &Acknowledgement| {
+            wait.as_ref()
+                .is_none_or(|(wait, _)| wait.is_answered_by(answer, NEVER))
+        };
+        message.acknowledged_by = answer.filter(counts).map(|answer| answer.by);
     }
 
     pub fn may_fire(&self) -> bool {
@@ -124,6 +189,16 @@ impl StoredMessage {
             && self.deleted_at.is_none()
     }
 
+    pub fn is_deferred(&self) -> bool {
+        !self.deferrals.is_empty()
+    }
+
+    pub fn acknowledgement(&self) -> Option<Acknowledgement> {
+        let (at, by) = self.acknowledgement.clone()?;
+        Some(Acknowledgement { by, at })
+    }
+
+    /// A snoozed or paused page counts as open.
     pub fn is_open(&self) -> bool {
         self.is_listed() && self.acknowledged_by.is_none()
     }
@@ -141,9 +216,15 @@ impl StoredMessage {
                 }
             }
             MessageWrite::Delete => self.deleted_at = self.deleted_at.max(Some(ts)),
-            MessageWrite::Acknowledge(by) => self.acknowledged_by = Some(by.clone()),
-            MessageWrite::Begin { person } => {
+            MessageWrite::Acknowledge(by) => {
+                self.acknowledgement = self.acknowledgement.take().max(Some((ts, by.clone())));
+            }
+            MessageWrite::Defer(deferral) => {
+                self.deferrals.insert(ts, deferral.clone());
+            }
+            MessageWrite::Begin { person, pause } => {
                 if self.page.is_none_or(|(since, _)| ts < since) {
+                    self.pause = *pause;
                     self.page = Some((ts, *person));
                 }
             }
@@ -200,7 +281,7 @@ impl Source for StoredGroup {
                 .acknowledged_by
                 .clone()
                 .filter(|_| message.is_listed()),
-            is_deferred: false,
+            was_reopened: message.is_deferred(),
             has_stopped: false,
             names_group: true,
         }))

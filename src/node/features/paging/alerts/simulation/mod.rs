@@ -1,6 +1,6 @@
 //! Simulates monitors, people and three nodes for some hours, with faults. The same seed always leads to the same events.
 //!
-//! The real code loads a group, decides, encodes the registers, keeps the job's agenda, orders the nodes and pages the
+//! The real code loads a group, decides, finds a page's wait and its pause, encodes the registers, keeps the job's agenda, orders the nodes and pages the
 //! phones. The disks, the network, the limits and the steps of `applying` and `job` are models. All nodes have this
 //! version.
 //!
@@ -11,8 +11,9 @@
 //!    acknowledged during this firing. Otherwise a person has resolved it after its last report, or it waits: it is then
 //!    counted in the alarm, and there is no room for it, its person is banned, or its names were deleted with a message.
 //! 2. Each page that is not resolved, and each message in the alarm, has an alert that still fires.
-//! 3. No open page has only alerts whose twins are acknowledged.
+//! 3. No open page has only alerts whose twins are acknowledged, unless it was snoozed or handed over.
 //! 4. Without faults, an alert pages once for each firing, and once more after a person has resolved it.
+//! 5. When a snooze or a pause has ended, or after a handover, a page rings for its person, unless it was answered since.
 //!
 //! `phones` checks that no phone gets more than its bundling allows, and that no open page stops ringing.
 //!

@@ -65,9 +65,11 @@ impl World {
             .clock(from)
             .max(self.nodes[from].latest_ts.just_after());
         let (lane, usual_delay_ms) = match &write {
-            Write::Message(_, MessageWrite::Begin { .. } | MessageWrite::Resolve) => {
-                (Lane::Facts, 10..20)
-            }
+            Write::Pause(_)
+            | Write::Message(
+                _,
+                MessageWrite::Begin { .. } | MessageWrite::Defer(_) | MessageWrite::Resolve,
+            ) => (Lane::Facts, 10..20),
             Write::Message(..) => (Lane::Events, 1..5),
             Write::Rows(_) => (Lane::Rows, 20..2_000),
         };
@@ -181,8 +183,10 @@ impl World {
         if has_changed {
             node.process.looks[entry.monitor].forget(self.now);
         }
-        if let Write::Message(nonce, _) = &entry.write {
-            self.follow_page(number, entry.monitor, nonce);
+        match &entry.write {
+            Write::Message(nonce, _) => self.follow_page(number, entry.monitor, nonce),
+            Write::Pause(_) => self.find_open_pages(number),
+            Write::Rows(_) => {}
         }
         has_changed
     }

@@ -19,6 +19,7 @@ use crate::features::paging::alerts::agenda::Agenda;
 use crate::features::paging::alerts::decide::{Changes, PageChange, PostChange, Reported, decide};
 use crate::features::paging::alerts::group::Group;
 use crate::features::paging::alerts::samples::START;
+use crate::features::paging::pauses::covering;
 use crate::job_order::{Candidate, JobOrder, Order};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -364,7 +365,12 @@ impl World {
                 (message, MessageWrite::Send(text))
             }
             Step::Post(PostChange::Edit { message, text }) => (message, MessageWrite::Edit(text)),
-            Step::Page(PageChange::Begin { message, text, .. }) => {
+            Step::Page(PageChange::Begin {
+                message,
+                text,
+                subjects,
+                ..
+            }) => {
                 if group.messages[&message].page.is_some() {
                     return;
                 }
@@ -372,7 +378,9 @@ impl World {
                 let Some(person) = mentioned.filter(|_| self.can_page(node, mentioned)) else {
                     return look.waiting.push((message, mentioned));
                 };
-                (message, MessageWrite::Begin { person })
+                let pause = covering(group.pauses(), &subjects, self.clock(node))
+                    .map(|pause| pause.created);
+                (message, MessageWrite::Begin { person, pause })
             }
             Step::Page(PageChange::Resolve { message, .. }) => {
                 if !group.unresolved.contains(&message) {

@@ -47,6 +47,7 @@ struct Unresolved {
     names_person: bool,
     state: PageState,
     is_critical: bool,
+    is_deferred: bool,
     /// Its alerts that page, with their starts.
     alerts: Vec<(AlertKey, Option<Ts>)>,
 }
@@ -134,6 +135,25 @@ impl Oracle {
             is_acknowledgement,
             at,
         });
+    }
+
+    /// Returns whether somebody has acknowledged the page since its last snooze or handover. The acknowledgement of a twin
+    /// counts too, unless the node that shares it knows of the snooze, as all do without faults.
+    pub fn may_be_answered(
+        &self,
+        monitor: usize,
+        page: &Nonce,
+        deferred_at: Option<Ts>,
+        has_faults: bool,
+    ) -> bool {
+        let actions = self.histories[monitor].actions.iter();
+        actions
+            .filter(|action| action.is_acknowledgement)
+            .any(|action| match deferred_at {
+                Some(at) if action.message == *page => action.at + self.tolerance >= at,
+                Some(_) => has_faults,
+                None => true,
+            })
     }
 
     pub fn see_records(&mut self, monitor: usize, group: &StoredGroup) {
@@ -241,6 +261,7 @@ impl World {
                 is_critical: records
                     .iter()
                     .any(|(message, record)| message == nonce && record.is_critical),
+                is_deferred: group.messages[nonce].is_deferred(),
                 state,
                 alerts: alerts.collect(),
             }
@@ -320,7 +341,10 @@ impl History {
                 twin.state == PageState::Acknowledged && (twin.is_critical || !page.is_critical)
             }) && !self.alert(&alert.0).may_have_paused(page.person)
         };
-        if page.state == PageState::Open && page.alerts.iter().all(is_acknowledged) {
+        if page.state == PageState::Open
+            && !page.is_deferred
+            && page.alerts.iter().all(is_acknowledged)
+        {
             return Err(format!(
                 "the twin of an acknowledged page is open: {:.6}",
                 page.nonce.as_str()

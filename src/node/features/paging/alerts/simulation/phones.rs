@@ -11,10 +11,14 @@ use chat_protocol::{MessageId, Nonce, Ts};
 use super::node::State;
 use super::people::{PEOPLE, uid};
 use super::world::{Event, NODES, SECOND, World};
+use crate::features::paging::pages::wait::WaitCause;
 use crate::features::paging::ringing::pager::{Bundle, Page, Pager};
 
 /// The simulated nodes look for due rounds this often, and for a new page at once.
 pub const RING_INTERVAL: Duration = Duration::from_secs(100);
+
+/// A page whose wait has begun rings at the next look, unless the phone's new pages are being collected.
+const RING_DELAY_MAX: Duration = Duration::from_secs(210);
 
 #[derive(Default)]
 pub struct Ringing {
@@ -82,24 +86,30 @@ impl World {
     /// Call this when a message has changed at the node.
     pub fn follow_page(&mut self, node: usize, monitor: usize, nonce: &Nonce) {
         let own = &mut self.nodes[node];
-        let message = &own.groups[monitor].messages[nonce];
-        let Some((since, person)) = message.page else {
+        let group = &own.groups[monitor];
+        let Some((wait, person)) = group.wait(nonce) else {
             return;
         };
-        let open = &mut own.process.ringing.open[person];
-        if !message.is_open() {
-            open.remove(nonce);
-        } else if !open.contains_key(nonce) {
-            let id = MessageId::new(&self.app, nonce);
-            open.insert(
-                nonce.clone(),
-                Page {
-                    id,
-                    since,
-                    from: since,
-                    is_continued: false,
-                },
-            );
+        let is_open = group.messages[nonce].is_open();
+        let open = &mut own.process.ringing.open;
+        if is_open
+            && open[person]
+                .get(nonce)
+                .is_some_and(|page| page.id == wait.id)
+        {
+            return;
+        }
+        for pages in open.iter_mut() {
+            pages.remove(nonce);
+        }
+        if is_open {
+            let page = Page {
+                id: wait.id,
+                since: wait.since,
+                from: wait.since,
+                is_continued: false,
+            };
+            open[person].insert(nonce.clone(), page);
             if own.process.turn_delay.is_zero() {
                 self.schedule_in(0..500, Event::RingPhone { node, person });
             }
@@ -122,6 +132,7 @@ impl World {
             return;
         }
         let mut pages = Vec::from_iter(ringing.open[person].values().cloned());
+        pages.retain(|page| page.since <= now);
         pages.sort_by_key(|page| page.since);
         let bundle = Bundle {
             target: uid(person),
@@ -150,8 +161,10 @@ impl World {
                 sent.pages.len()
             )
         });
-        for page in &sent.pages {
-            self.last_rung.insert(page.id.clone(), self.now);
+        for (nonce, page) in &self.nodes[node].process.ringing.open[person] {
+            if sent.pages.iter().any(|rung| rung.id == page.id) {
+                self.last_rung.insert((nonce.clone(), person), self.now);
+            }
         }
         for other in 0..NODES {
             if self.are_linked(node, other) {
@@ -167,20 +180,46 @@ impl World {
 
     pub fn check_open_pages_ring(&mut self) {
         let earliest = self.now - 35 * MINUTE - RING_INTERVAL;
-        for page in self.nodes[0]
-            .process
-            .ringing
-            .open
-            .iter()
-            .flat_map(BTreeMap::values)
-        {
-            if self
-                .last_rung
-                .get(&page.id)
-                .is_none_or(|rung| *rung < earliest)
-            {
-                self.oracle
-                    .report(None, format!("an open page does not ring: {}", page.id));
+        for (person, pages) in self.nodes[0].process.ringing.open.iter().enumerate() {
+            for (nonce, page) in pages {
+                let rung = self.last_rung.get(&(nonce.clone(), person));
+                let may_begin_later = page.since + RING_DELAY_MAX > self.now;
+                if !may_begin_later && rung.is_none_or(|rung| *rung < earliest) {
+                    self.oracle
+                        .report(None, format!("an open page does not ring: {nonce}"));
+                }
+            }
+        }
+    }
+
+    /// It does not ask the node whether a page is acknowledged, but the oracle what people have done.
+    pub fn check_silences_end(&mut self) {
+        for (monitor, group) in self.nodes[0].groups.iter().enumerate() {
+            let listed = group
+                .unresolved
+                .iter()
+                .filter(|nonce| group.messages[*nonce].is_listed());
+            for nonce in listed {
+                let Some((wait, person)) = group.wait(nonce) else {
+                    continue;
+                };
+                let is_due =
+                    wait.cause != WaitCause::Beginning && wait.since + RING_DELAY_MAX <= self.now;
+                let rung = self.last_rung.get(&(nonce.clone(), person));
+                let has_rung = rung.is_some_and(|rung| *rung + self.oracle.tolerance >= wait.since);
+                let deferred_at = wait.deferral().map(|deferral| deferral.at);
+                if is_due
+                    && !has_rung
+                    && !self
+                        .oracle
+                        .may_be_answered(monitor, nonce, deferred_at, self.has_faults)
+                {
+                    let violation = format!(
+                        "a page stays silent after its time is up: {:.6}",
+                        nonce.as_str()
+                    );
+                    self.oracle.report(Some(monitor), violation);
+                }
             }
         }
     }

@@ -89,6 +89,8 @@ fn the_simulation_detects_every_injected_fault() {
         InjectedFault::RevivesResolvedPages,
         InjectedFault::StopsAfterAnHour,
         InjectedFault::NeverCollectsPages,
+        InjectedFault::SnoozeKeepsRounds,
+        InjectedFault::SnoozeKeepsAcknowledgement,
     ];
     let missed = faults.into_iter().filter(|fault| {
         inject_fault(Some(*fault));

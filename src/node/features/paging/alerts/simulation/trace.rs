@@ -53,6 +53,11 @@ pub fn describe_write(write: &Write) -> String {
         Write::Message(nonce, write) => {
             format!("{:.6}: {:.60}", nonce.as_str(), format!("{write:?}"))
         }
+        Write::Pause(pause) => format!(
+            "a pause of {:?} until {}",
+            pause.matching,
+            seconds(pause.until)
+        ),
         Write::Rows(rows) => describe_rows(rows),
     }
 }

@@ -10,7 +10,7 @@ use chat_protocol::paging::report::{Alert, Report};
 use chat_protocol::register::alerts::AlertGroup;
 use chat_protocol::requests::AlertKey;
 use chat_protocol::time::MINUTE;
-use chat_protocol::{MessageId, RoomKey, RoomName, Ts, Uid};
+use chat_protocol::{Nonce, RoomKey, RoomName, Ts, Uid};
 
 use super::monitors::{Kind, Monitor};
 use super::network::{Delivery, LANES, Lane};
@@ -26,6 +26,7 @@ pub const NODES: usize = 3;
 pub const SECOND: Duration = Duration::from_secs(1);
 
 const PERIODS: usize = 6;
+const PAUSES_PER_PERIOD: usize = 4;
 const BUSY_MS: u64 = 15 * 60_000;
 
 /// The pause after each period has room for late reports, and for a pass of the job.
@@ -60,7 +61,8 @@ pub struct World {
     pub is_rate_limited: bool,
     pub banned: Option<usize>,
     pub last_write: Ts,
-    pub last_rung: BTreeMap<MessageId, Ts>,
+    /// When each page has last rung for each person.
+    pub last_rung: BTreeMap<(Nonce, usize), Ts>,
     pub oracle: Oracle,
     pub trace: Option<Trace>,
     events: BTreeMap<(Ts, u64), Event>,
@@ -90,6 +92,7 @@ pub enum Event {
         person: usize,
     },
     Act(usize),
+    Pause(usize),
     Fault(Fault),
     Resume(usize),
 }
@@ -187,6 +190,7 @@ impl World {
             }
             self.check_pages();
             self.check_open_pages_ring();
+            self.check_silences_end();
             if self.oracle.violation.is_some() {
                 return;
             }
@@ -233,6 +237,10 @@ impl World {
             for _ in 0..if is_asleep { 0 } else { 20 } {
                 self.schedule_in(0..BUSY_MS, Event::Act(person));
             }
+        }
+        for _ in 0..PAUSES_PER_PERIOD {
+            let monitor = self.chance.index(STEADY.len());
+            self.schedule_in(0..BUSY_MS, Event::Pause(monitor));
         }
     }
 
@@ -349,6 +357,7 @@ impl World {
             }
             Event::RingPhone { node, person } => self.ring(node, person),
             Event::Act(person) => self.let_person_act(person),
+            Event::Pause(monitor) => self.pause(monitor),
             Event::Fault(fault) => self.cause(fault),
             Event::Resume(node) => self.resume(node),
         }
