@@ -417,6 +417,9 @@ test("the banner, the timeline and the list of pages, and their forms", async ({
   await check(page, "schedule with a pause", ["wide", "phone"]);
   await press(page, "Pause alerts");
   await check(page, "pause form", ["phone"]);
+  await page.goto(`${chat.url}#lobby&ack=uid.device.1.PAGE.mac`);
+  await banner.getByRole("button", { name: "Snooze for 30 min" }).waitFor();
+  await check(page, "link of a page", PHONES);
 });
 
 test("the status of a chat that has lost a machine, and its alarms", async ({ browser, on_end }) => {

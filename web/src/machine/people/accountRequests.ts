@@ -38,8 +38,7 @@ function requestOnce(context: UpdateContext, frame: ClientFrame, onAnswer: OnAns
     onAnswer: (answer, context) => {
       if (answer?.type === "error" && answer.code === "line_too_long" && frame.type === "people")
         return requestPeoplePages(context, [], undefined, onAnswer);
-      // During an upgrade, the node may run the version before that of the web app.
-      if (answer?.type === "error" && answer.code === "unknown_type")
+      if (answer?.type === "error" && isUnknownToNode(answer))
         return onAnswer(
           { ...answer, message: "The server is too old for this: it needs an upgrade." },
           context,
@@ -47,6 +46,11 @@ function requestOnce(context: UpdateContext, frame: ClientFrame, onAnswer: OnAns
       onAnswer(answer ?? problem("The server did not answer. Please try again."), context);
     },
   });
+}
+
+/** During an upgrade, the node may run the previous release, which lacks some requests, lists and actions. */
+function isUnknownToNode({ code, message }: Frame<"error">): boolean {
+  return code === "unknown_type" || (code === "bad_frame" && message.includes("unknown variant"));
 }
 
 const RANKS = ["owner", "administrator", "member", undefined];

@@ -60,7 +60,7 @@ export function useTable({ state, run }: Chat, query: TableQuery) {
       loadedFilter = filter;
       return;
     }
-    setProblem(problemText(answer));
+    setProblem(answer.message);
     // A schedule is still useful during an outage, but the rows of another filter must not pass for an answer.
     const keepsRows = filter === loadedFilter && TRANSIENT_ERRORS.has(answer.code);
     if (loaded.table && !keepsRows) setLoaded("table", "rows", []);
@@ -91,10 +91,4 @@ export function useTable({ state, run }: Chat, query: TableQuery) {
   );
   useAdminRefresh(state, query.list, query.isShown, refresh, wantedPages);
   return { table: () => loaded.table, load, loadMore, problem, isBusy };
-}
-
-/** A node of the previous release cannot read the name of a newer list. */
-function problemText({ code, message }: Frame<"error">): string {
-  const isUnknownList = code === "bad_frame" && message.includes('"list"');
-  return isUnknownList ? "The server is too old for this list: it needs an upgrade." : message;
 }

@@ -19,7 +19,9 @@ export function AckLinkBar(): JSX.Element {
     await answerByLink(action);
     setSending(false);
   };
-  const text = (): string => ackResult()?.text ?? "Answer the notification. You need not sign in.";
+  const request = (): string =>
+    linkHasPages() ? "Acknowledge, or snooze for 30 minutes." : "Answer the notification.";
+  const text = (): string => ackResult()?.text ?? `${request()} You need not sign in.`;
   return (
     <Show when={ackToken() !== "" || ackResult()}>
       <div
@@ -42,9 +44,10 @@ export function AckLinkBar(): JSX.Element {
             <button
               class="flex-none rounded-lg border border-bad px-3 py-1.5 font-semibold text-bad hover:opacity-90 disabled:opacity-60 pointer-coarse:min-h-11"
               disabled={isSending()}
+              aria-label="Snooze for 30 min"
               onClick={() => void answer("snooze")}
             >
-              Snooze 30 min
+              30 min
             </button>
           </Show>
           <button class="icon-button" aria-label="Close this bar" onClick={forgetAckLink}>
