@@ -27,7 +27,7 @@ pub(super) const GROUPS: &[(&str, &[(&str, &str)])] = &[
         ("thread", "Print a message's thread"),
         ("search", "Search messages"),
         ("ask", "Ask people for approval, and wait for their answer"),
-        ("page", "List, acknowledge and resolve pages"),
+        ("page", "List, acknowledge, snooze and resolve pages"),
         ("get", "Download the file of a message"),
         ("mcp", "Serve the chat to an AI agent (MCP)"),
     ]),
@@ -60,7 +60,7 @@ pub(super) const GROUPS: &[(&str, &[(&str, &str)])] = &[
 #[rustfmt::skip]
 const EXAMPLES: &[(&str, &str)] = &[
     ("up", "chat up --team Acme"),
-    ("send", "chat send ops 'backup done'\n  df -h | chat send ops\n  chat send @bob --file report.pdf"),
+    ("send", "chat send ops 'backup done'\n  df -h | chat send ops\n  chat send ops '@oncall the shop is down' --page\n  chat send @bob --file report.pdf"),
     ("tail", "chat tail ops -f"),
     ("status", "chat status --wait"),
     ("doctor", "chat doctor --mail ann@example.org"),

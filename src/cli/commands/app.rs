@@ -23,7 +23,9 @@ const EXAMPLES: &str = "Examples:
   chat app create deploybot --room ops --read
   chat app create archive --room ops --post-to https://example.org/in
   chat app rooms deploybot --add incident-42
-  chat app expect alerts 5m --urgent oncall
+  chat app expect alerts 5m --page oncall
+  chat app pause monitor 2h --matching db1 --from 'saturday 22:00'
+  chat app pause monitor off
   chat app replace grafana
   chat app revoke grafana";
 
@@ -77,8 +79,24 @@ enum Verb {
         #[arg(value_name = "DURATION")]
         every: String,
         /// The groups or people to page
-        #[arg(long, value_name = "NAME,…")]
-        urgent: Vec<String>,
+        #[arg(long, alias = "urgent", value_name = "NAME,…")]
+        page: Vec<String>,
+    },
+    /// Pause an app's pages for maintenance; administrators and the people in a rotation can
+    ///
+    /// Its alerts still appear, and whatever still fires at the end pages then. The app's rooms are told.
+    Pause {
+        /// The name of the app or webhook
+        name: String,
+        /// The length or the end, such as 2h or 23:30, and 24 hours at most; or off, which also cancels planned pauses
+        #[arg(value_name = "TIME")]
+        until: String,
+        /// Only alerts that have all these words, such as db1 [default: all alerts, and the heartbeat]
+        #[arg(long, value_name = "WORDS")]
+        matching: Option<String>,
+        /// The start, such as 'saturday 22:00' [default: now]
+        #[arg(long, value_name = "TIME")]
+        from: Option<String>,
     },
     /// Replace (rotate) the token, and print a webhook's new URL or a bot's new token
     #[command(alias = "rotate")]
@@ -177,16 +195,27 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
                 .change(Action::ChangeAppRooms { name, add, remove })
                 .await
         }
-        Verb::Expect {
-            name,
-            every,
-            urgent,
-        } => {
+        Verb::Expect { name, every, page } => {
             context
                 .change(Action::ExpectHeartbeat {
                     name,
                     every,
-                    urgent: urgent.join(","),
+                    urgent: page.join(","),
+                })
+                .await
+        }
+        Verb::Pause {
+            name,
+            until,
+            matching,
+            from,
+        } => {
+            context
+                .change(Action::PauseApp {
+                    name,
+                    until,
+                    from: from.unwrap_or_default(),
+                    matching: matching.unwrap_or_default(),
                 })
                 .await
         }

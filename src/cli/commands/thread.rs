@@ -13,6 +13,8 @@ const EXAMPLES: &str = "Examples:
   chat thread k7q2m4zt5a3c.5b1c --json";
 
 /// Print a message's whole thread; nothing is marked as read
+///
+/// A page's timeline stands between the replies: who was paged, who answered, and the end. With --json, the page's message has it as `timeline`.
 #[derive(Debug, Args)]
 #[command(after_help = EXAMPLES)]
 pub(in crate::cli) struct Arguments {

@@ -6,6 +6,7 @@ use chat_protocol::{ClientFrame, ErrorCode, Refusal, ServerFrame};
 use crate::cli::process::exit_error::{ExitError, failure};
 
 const OLDER_NODE: &str = "the node runs an older version than this command: restart the node";
+const UNKNOWN_ACTION: &str = "the node is too old for this change: upgrade the chat's machines";
 
 /// The outer error is that of the connection, and the inner one is the node's refusal.
 pub(crate) type Asked<A> = Result<Result<A, Refusal>, ExitError>;
@@ -50,6 +51,11 @@ pub(crate) trait Ask {
 pub(crate) fn refused(refusal: Refusal) -> ExitError {
     failure(match refusal.code {
         ErrorCode::UnknownType => OLDER_NODE,
+        ErrorCode::BadFrame if is_unknown_action(&refusal.message) => UNKNOWN_ACTION,
         _ => &refusal.message,
     })
+}
+
+fn is_unknown_action(message: &str) -> bool {
+    message.starts_with("field \"change\"") && message.contains("unknown variant")
 }

@@ -1,7 +1,7 @@
 //! Connects a command as the operator or with an account, and makes its requests.
 
 use std::ffi::OsString;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use chat_protocol::admin::{
     Action, ChangeReport, ClientZone, FormValues, ListName, ROWS_MAX, RowDetails, Table,
@@ -11,7 +11,7 @@ use chat_protocol::{ClientFrame, ServerFrame, Ts, request};
 use clap::{Args, Parser};
 use jiff::tz::TimeZone;
 
-use super::asking::{Ask, refused};
+use super::asking::{Ask, Asked, refused};
 use super::control_client::ControlClient;
 use super::script_client::{ScriptClient, SignIn};
 use super::target::{self, CommandKind, Named, Target};
@@ -163,26 +163,38 @@ impl Context {
         Ok(client)
     }
 
-    /// Reads pages until the table has `limit` rows.
+    pub(crate) async fn app(&self, token_file: &Path) -> Result<ScriptClient, ExitError> {
+        let sign_in = SignIn::App(token_file.to_owned());
+        let mut client = ScriptClient::connect("chat", &self.settings.person, sign_in).await?;
+        client.session().await?;
+        Ok(client)
+    }
+
+    /// Signs in with the token of the settings, after `error` has shown that the user has no access of their own. That
+    /// token comes last, because it may be meant only for `chat send`.
+    pub(crate) async fn app_instead(&self, error: ExitError) -> Result<ScriptClient, ExitError> {
+        match (&self.settings.token_file, &error) {
+            (Some(file), ExitError::Failed(_)) if self.options.data.is_none() => {
+                self.app(file).await
+            }
+            _ => Err(error),
+        }
+    }
+
     pub(crate) async fn table(
         &self,
         list: ListName,
         filter: String,
         limit: usize,
     ) -> Result<Table, ExitError> {
-        let page = limit.min(ROWS_MAX as usize) as u32;
-        let first = request::AdminList {
-            list,
-            filter: Some(filter),
-            after: None,
-            limit: Some(page),
-            zone: Some(zone()),
+        let mut node = match self.connect().await {
+            Err(error) if list == ListName::Shifts => {
+                Connection::Account(Box::new(self.app_instead(error).await?))
+            }
+            connection => connection?,
         };
-        self.connect()
-            .await?
-            .ask_pages(first, |next, all| (all.rows.len() < limit).then_some(next))
-            .await?
-            .map_err(refused)
+        let table = read_list(&mut node, list, filter, limit).await?;
+        table.map_err(refused)
     }
 
     pub(crate) async fn list(&self, list: ListName, filter: String) -> Result<(), ExitError> {
@@ -280,6 +292,25 @@ impl Ask for Connection {
     }
 }
 
+/// Reads pages until the table has `limit` rows.
+pub(crate) async fn read_list(
+    node: &mut impl Ask,
+    list: ListName,
+    filter: String,
+    limit: usize,
+) -> Asked<Table> {
+    let page = limit.min(ROWS_MAX as usize) as u32;
+    let first = request::AdminList {
+        list,
+        filter: Some(filter),
+        after: None,
+        limit: Some(page),
+        zone: Some(zone()),
+    };
+    node.ask_pages(first, |next, all| (all.rows.len() < limit).then_some(next))
+        .await
+}
+
 fn values(option: impl IntoIterator<Item = impl Into<OsString>>) -> Vec<OsString> {
     option.into_iter().map(Into::into).collect()
 }
@@ -295,6 +326,6 @@ pub(crate) fn now() -> Ts {
     Ts(jiff::Timestamp::now().as_microsecond())
 }
 
-fn zone() -> ClientZone {
+pub(crate) fn zone() -> ClientZone {
     ClientZone::new(&TimeZone::system(), now())
 }

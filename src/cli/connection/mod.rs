@@ -12,6 +12,7 @@ pub(super) mod control_client;
 pub(super) mod file_servers;
 pub(super) mod import_host;
 pub(super) mod node_choice;
+pub(super) mod page_list;
 pub(super) mod requests;
 mod room_lookup;
 pub(super) mod script_client;

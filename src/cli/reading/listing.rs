@@ -5,16 +5,18 @@
 
 use std::collections::HashSet;
 
-use chat_protocol::MessageId;
 use chat_protocol::message_link::link_to;
+use chat_protocol::requests::PageEvent;
 use chat_protocol::server::Message;
 use chat_protocol::text::{clean, clean_to_edit};
+use chat_protocol::{MessageId, Ts};
 use jiff::Timestamp;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
 
 use super::message_state::Pages;
+use super::timeline::PendingEvents;
 
 /// The start of a further line of a message, and of each line of a file.
 pub(super) const LINE_OF_TEXT: &str = "    | ";
@@ -29,8 +31,9 @@ pub(crate) struct Listing {
     /// Sentences of the program itself.
     pub notes: Vec<String>,
     pub rest: Option<Rest>,
-    /// The day of the previous message.
+    /// The day of the previous line.
     day: Option<Date>,
+    pending: PendingEvents,
 }
 
 /// The messages that a listing has left out.
@@ -48,6 +51,8 @@ pub(super) struct Entry {
     pub is_mention: bool,
     /// The lines about its reactions and its page, if the listing shows them.
     pub state: String,
+    /// The events of its page, if the listing is a thread.
+    pub timeline: Vec<PageEvent>,
 }
 
 impl Listing {
@@ -57,6 +62,9 @@ impl Listing {
 
     pub(super) fn add(&mut self, entry: Entry) {
         let message = &entry.message;
+        for event in self.pending.take_before(message.ts) {
+            self.add_event(&event);
+        }
         let start = match entry.thread {
             Some(_) => "  ".to_owned(),
             None => format!("[{}] ", printed_id(&message.id)),
@@ -75,11 +83,25 @@ impl Listing {
                 .into_iter()
                 .filter_map(|(applies, note)| applies.then_some(note)),
         );
-        let time = self.time_of(message);
+        let time = self.time_of(message.ts);
         let from = clean(&message.from, false);
         self.transcript += &format!("{start}{time} {from}{notes}: {}\n", printed_text(message));
         self.transcript += &entry.state;
         self.json.push(entry.to_json());
+        self.pending.add(&entry.timeline);
+    }
+
+    /// Adds the events after the last message. A listing that is cut short has them too, because a node sends a
+    /// timeline only with its page.
+    pub(super) fn end_thread(&mut self) {
+        for event in self.pending.take_all() {
+            self.add_event(&event);
+        }
+    }
+
+    fn add_event(&mut self, event: &PageEvent) {
+        let time = self.time_of(event.at);
+        self.transcript += &format!("  {time} -- {}\n", clean(&event.text, false));
     }
 
     /// Adds the line above replies whose first message is not listed.
@@ -92,14 +114,14 @@ impl Listing {
     }
 
     /// Has the date only if it is not that of the previous line, or else of today.
-    fn time_of(&mut self, message: &Message) -> String {
+    fn time_of(&mut self, time: Ts) -> String {
         let zone = TimeZone::system();
-        let day = message.ts.in_zone(&zone).map(|moment| moment.date());
+        let day = time.in_zone(&zone).map(|moment| moment.date());
         let known = self
             .day
             .unwrap_or_else(|| Timestamp::now().to_zoned_datetime(zone.clone()).date());
         self.day = day;
-        message.ts.format(
+        time.format(
             &zone,
             if day == Some(known) {
                 "%H:%M"
@@ -126,6 +148,7 @@ impl Entry {
             thread: None,
             is_mention: false,
             state: String::new(),
+            timeline: Vec::new(),
         }
     }
 
@@ -144,6 +167,13 @@ impl Entry {
         self
     }
 
+    /// Takes its own events from those of a thread.
+    pub(super) fn with_timeline(mut self, events: &[PageEvent]) -> Entry {
+        let own = events.iter().filter(|event| event.page == self.message.id);
+        self.timeline = own.cloned().collect();
+        self
+    }
+
     /// Returns the message that this one answers, unless the listing shows that by its order.
     fn answered(&self) -> Option<&MessageId> {
         self.message
@@ -154,9 +184,9 @@ impl Entry {
 
     fn to_json(&self) -> Value {
         let message = &self.message;
-        json!({
+        let mut object = json!({
             "id": printed_id(&message.id),
-            "time": message.ts.format(&TimeZone::UTC, "%Y-%m-%dT%H:%M:%SZ"),
+            "time": json_time(message.ts),
             "room": message.room,
             "from": message.from,
             "text": message.text,
@@ -164,8 +194,19 @@ impl Entry {
             "mention": self.is_mention,
             "edited": message.edited.is_some(),
             "reactions": message.reactions,
-        })
+        });
+        if !self.timeline.is_empty() {
+            let events = self.timeline.iter().map(
+                |event| json!({"time": json_time(event.at), "kind": event.kind, "text": event.text}),
+            );
+            object["timeline"] = events.collect();
+        }
+        object
     }
+}
+
+fn json_time(time: Ts) -> String {
+    time.format(&TimeZone::UTC, "%Y-%m-%dT%H:%M:%SZ")
 }
 
 /// Returns how many of the entries fit. That is at least one, and never separates two of the same time, between which no
@@ -178,6 +219,9 @@ pub(super) fn count_fitting(entries: &[Entry], bytes_max: usize) -> usize {
         let id = entry.thread.as_ref().unwrap_or(&message.id);
         bytes += printed_text(message).len() + message.from.len() + LINE_BYTES_EXTRA;
         bytes += entry.state.len();
+        for event in &entry.timeline {
+            bytes += event.text.len() + LINE_BYTES_EXTRA;
+        }
         bytes += if threads.insert(id) {
             printed_id(id).len()
         } else {

@@ -1,12 +1,16 @@
 //! The lines below a message that tell an agent its reactions and the state of its page.
 
-use chat_protocol::requests::{URGENT_SIGN, UrgentMessage};
+use chat_protocol::admin::{Cell, Row, Table};
+use chat_protocol::requests::UrgentMessage;
 use chat_protocol::server::Message;
 use chat_protocol::text::clean;
 use chat_protocol::{ErrorCode, request};
+use jiff::tz::TimeZone;
 use tokio::time::timeout;
 
 use crate::cli::connection::asking::Ask;
+use crate::cli::connection::context::now;
+use crate::cli::connection::page_list::{cell, pages_since, text_of};
 use crate::cli::connection::requests::{ANSWER_TIMEOUT, explain};
 use crate::cli::connection::script_client::ScriptClient;
 use crate::cli::process::exit_error::{ExitError, failure};
@@ -14,23 +18,37 @@ use crate::cli::process::exit_error::{ExitError, failure};
 /// A list of people names this many, and counts the others.
 const NAMES_MAX: usize = 10;
 
+/// The unresolved pages, and the resolved ones of the last day.
 pub(super) enum Pages {
-    /// The unresolved pages, and the resolved ones of the last day.
-    Known(Vec<UrgentMessage>),
-    /// A node tells an app nothing about pages, so only the reactions show them.
-    Forbidden,
+    OfPerson(Vec<UrgentMessage>),
+    /// An app may read only the list `pages`.
+    OfApp(Table),
 }
 
 impl Pages {
     pub(super) async fn fetch(script: &mut ScriptClient) -> Result<Pages, ExitError> {
+        let pages = timeout(ANSWER_TIMEOUT, Pages::ask(script)).await;
+        pages.map_err(|_| failure("no node answers any more"))?
+    }
+
+    async fn ask(script: &mut ScriptClient) -> Result<Pages, ExitError> {
         let request = request::UrgentMessages {
             after: None,
             resolved: Some(true),
         };
-        let answer = timeout(ANSWER_TIMEOUT, script.ask_all_pages(request)).await;
-        match answer.map_err(|_| failure("no node answers any more"))?? {
-            Ok(pages) => Ok(Pages::Known(pages.messages)),
-            Err(refusal) if refusal.code == ErrorCode::Forbidden => Ok(Pages::Forbidden),
+        match script.ask_all_pages(request).await? {
+            Ok(pages) => return Ok(Pages::OfPerson(pages.messages)),
+            Err(refusal) if refusal.code == ErrorCode::Forbidden => {}
+            Err(refusal) => return Err(explain(refusal)),
+        }
+        match pages_since(script, "1d").await? {
+            Ok(table) => Ok(Pages::OfApp(table)),
+            // A node of 0.7.0 tells an app nothing about pages.
+            Err(refusal)
+                if matches!(refusal.code, ErrorCode::Forbidden | ErrorCode::UnknownType) =>
+            {
+                Ok(Pages::OfApp(Table::default()))
+            }
             Err(refusal) => Err(explain(refusal)),
         }
     }
@@ -46,21 +64,38 @@ impl Pages {
     }
 
     fn page_line(&self, message: &Message) -> Option<String> {
-        match self {
-            Pages::Known(pages) => {
+        let (paged, state) = match self {
+            Pages::OfPerson(pages) => {
                 let page = pages.iter().rfind(|page| page.id == message.id)?;
-                let paged = names(page.people.iter().map(|person| &person.name));
-                Some(format!(
-                    "-- That message has paged {paged}. State: {}.",
-                    page.state_text()
-                ))
+                let people = page.people.iter().map(|person| &person.name);
+                let paged = page.paused_by.is_none().then(|| names(people));
+                (paged, page.state_text_in(&TimeZone::system(), now()))
             }
-            Pages::Forbidden => {
-                let has_sign = message.reactions.get(URGENT_SIGN)?.contains(&message.from);
-                let line = "-- Its author's 🚨 marks that message as an unresolved page. A paged person acknowledges with ✅.";
-                has_sign.then(|| line.to_owned())
+            Pages::OfApp(table) => {
+                let is_page = |row: &&Row| row.id.as_deref() == Some(message.id.as_str());
+                let row = table.rows.iter().find(is_page)?;
+                let paged = match cell(table, row, "paged") {
+                    Some(Cell::Names(people)) if !people.is_empty() => Some(names(people.iter())),
+                    _ => None,
+                };
+                (paged, state_in_row(table, row))
             }
-        }
+        };
+        let paged = paged.as_deref().unwrap_or("nobody");
+        Some(format!(
+            "-- That message has paged {paged}. State: {state}."
+        ))
+    }
+}
+
+fn state_in_row(table: &Table, row: &Row) -> String {
+    let state = text_of(table, row, "state");
+    let taker = text_of(table, row, "taken_by");
+    match state.as_str() {
+        _ if taker.is_empty() => state,
+        "acknowledged" | "snoozed" => format!("{state} by {taker}"),
+        "resolved" => format!("resolved after {taker} had taken it"),
+        _ => state,
     }
 }
 

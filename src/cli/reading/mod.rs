@@ -5,6 +5,7 @@ mod listing;
 mod message_state;
 pub(super) mod options;
 mod text_file;
+pub(super) mod timeline;
 mod unread;
 
 use chat_protocol::limits::HISTORY_MAX;
@@ -63,11 +64,12 @@ impl Reader<'_> {
             after = page.messages.last().map(|message| message.ts);
             has_more = page.more && after.is_some();
             first = page.id;
-            entries.extend(
-                page.messages
-                    .into_iter()
-                    .map(|message| Entry::in_thread(message, &first).with_state(pages.as_ref())),
-            );
+            let timeline = page.timeline.unwrap_or_default();
+            entries.extend(page.messages.into_iter().map(|message| {
+                Entry::in_thread(message, &first)
+                    .with_state(pages.as_ref())
+                    .with_timeline(&timeline)
+            }));
         }
         let count = count_fitting(&entries, self.bytes_max);
         let mut listing = Listing::default();
@@ -78,6 +80,7 @@ impl Reader<'_> {
         for entry in entries.into_iter().take(count) {
             listing.add(entry);
         }
+        listing.end_thread();
         Ok(listing)
     }
 

@@ -79,6 +79,7 @@ impl Reader<'_> {
                 message: unread.message,
                 thread: unread.thread,
                 state: String::new(),
+                timeline: Vec::new(),
             }));
             let total = page.count as usize;
             if is_last

@@ -34,7 +34,7 @@ use crate::cli::commands::send::Send;
 use crate::cli::process::exit_error::{ExitError, print_notice, usage_error};
 
 /// Options that count only on the command line. A script that has its own `$CHAT_FILE` must not upload that file.
-pub(super) const ONLY_TYPED: [&str; 15] = [
+pub(super) const ONLY_TYPED: [&str; 16] = [
     "chats",
     "save-as",
     "mail",
@@ -44,6 +44,7 @@ pub(super) const ONLY_TYPED: [&str; 15] = [
     "files",
     "forward",
     "output",
+    "page",
     "practice",
     "print-id",
     "replace",

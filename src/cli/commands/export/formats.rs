@@ -1,21 +1,25 @@
 //! The formats of `chat export`: JSON lines as in the protocol, Markdown, and an HTML page.
 
+use std::collections::HashMap;
 use std::fmt::Write as _;
 use std::io::{self, Write};
 use std::path::PathBuf;
 
 use chat_markup::{Alignment, Block, Inline, Link, Mark, Table, parse_blocks};
-use chat_protocol::ServerFrame;
+use chat_protocol::requests::PageEvent;
 use chat_protocol::server::{Message, RoomInfo, RoomList};
 use chat_protocol::text::{clean, clean_to_edit};
+use chat_protocol::{MessageId, ServerFrame, Ts};
 use jiff::Timestamp;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
+use serde::Serialize;
 
 use super::ExportFormat;
 use super::files::{link_into, with_plain_labels};
 use super::markdown::{escape, quoted, quoted_blocks};
-use crate::cli::output::message_format::frame_line;
+use crate::cli::output::message_format::{escape_json, frame_line};
+use crate::cli::reading::timeline::PendingEvents;
 
 /// The beginning of an HTML page. It contains no script and loads nothing.
 const HTML_HEAD: &str = "<!doctype html>
@@ -28,7 +32,7 @@ const HTML_HEAD: &str = "<!doctype html>
 body { font: 16px/1.5 system-ui, sans-serif; max-width: 50rem; margin: 2rem auto; padding: 0 1rem }
 h2 { border-bottom: 1px solid #ccc } h3 { color: #666; font-size: 1rem }
 article { margin: .5rem 0 } article p, article ul, article ol { margin: 0 } p { white-space: pre-wrap }
-time, .quoted, .reactions { color: #666; font-size: .85rem } pre { background: #f4f4f4; padding: .5rem; overflow: auto }
+time, .quoted, .reactions, .event { color: #666; font-size: .85rem } pre { background: #f4f4f4; padding: .5rem; overflow: auto }
 table { border-collapse: collapse } th, td { border: 1px solid #ccc; padding: .1rem .5rem } h4, h5, h6 { font-size: 1rem; margin: 0 }
 </style>
 </head>
@@ -44,6 +48,17 @@ pub(super) struct ExportWriter<W: Write> {
     day: Option<Date>,
     /// The folder in which the export has the files of its messages.
     pub files_folder: Option<PathBuf>,
+    pending: PendingEvents,
+    /// The headlines of the room's pages. An event names its page, because other messages stand between the two.
+    headlines: HashMap<MessageId, String>,
+}
+
+/// A page's line in JSON. The timeline is a field of it, so that every line remains a room or a message.
+#[derive(Serialize)]
+struct PageLine<'a> {
+    #[serde(flatten)]
+    frame: ServerFrame,
+    timeline: &'a [PageEvent],
 }
 
 impl<W: Write> ExportWriter<W> {
@@ -54,6 +69,8 @@ impl<W: Write> ExportWriter<W> {
             zone: TimeZone::system(),
             day: None,
             files_folder: None,
+            pending: PendingEvents::default(),
+            headlines: HashMap::new(),
         }
     }
 
@@ -90,21 +107,26 @@ impl<W: Write> ExportWriter<W> {
         }
     }
 
-    pub(crate) fn message(&mut self, message: &Message) -> io::Result<()> {
+    /// `timeline` is empty unless the message is a page.
+    pub(crate) fn message(&mut self, message: &Message, timeline: &[PageEvent]) -> io::Result<()> {
         if self.format == ExportFormat::Json {
             let frame = ServerFrame::NewMessage(message.clone());
-            return self.output.write_all(frame_line(&frame).as_bytes());
+            let line = if timeline.is_empty() {
+                frame_line(&frame)
+            } else {
+                escape_json(&serde_json::to_string(&PageLine { frame, timeline })?) + "\n"
+            };
+            return self.output.write_all(line.as_bytes());
         }
-        let moment = Timestamp::from_microsecond(message.ts.0).unwrap_or_default();
-        let moment = moment.to_zoned_datetime(self.zone.clone());
-        if self.day.replace(moment.date()) != Some(moment.date()) {
-            let day = moment.strftime("%A, %Y-%m-%d");
-            match self.format {
-                ExportFormat::Html => writeln!(self.output, "<h3>{day}</h3>")?,
-                _ => writeln!(self.output, "## {day}\n")?,
-            }
+        for event in self.pending.take_before(message.ts) {
+            self.event(&event)?;
         }
-        let time = moment.strftime("%H:%M").to_string();
+        if !timeline.is_empty() {
+            let headline = chat_markup::headline(message.text.as_deref().unwrap_or_default());
+            self.headlines.insert(message.id.clone(), headline);
+            self.pending.add(timeline);
+        }
+        let time = self.begin_line(message.ts)?;
         let said = message.text.as_deref();
         let mut said = said.map(|text| parse_blocks(&clean_to_edit(&with_plain_labels(text))));
         if let (Some(folder), Some(blocks)) = (&self.files_folder, &mut said) {
@@ -117,11 +139,50 @@ impl<W: Write> ExportWriter<W> {
         self.output.write_all(text.as_bytes())
     }
 
+    pub(super) fn end_room(&mut self) -> io::Result<()> {
+        for event in self.pending.take_all() {
+            self.event(&event)?;
+        }
+        self.headlines.clear();
+        Ok(())
+    }
+
     pub(crate) fn end(&mut self) -> io::Result<()> {
         if self.format == ExportFormat::Html {
             self.output.write_all(b"</body>\n</html>\n")?;
         }
         self.output.flush()
+    }
+
+    fn event(&mut self, event: &PageEvent) -> io::Result<()> {
+        let time = self.begin_line(event.at)?;
+        let text = clean(&event.text, false);
+        let page = self.headlines.get(&event.page);
+        let page = clean(page.map_or("", String::as_str), false);
+        if self.format == ExportFormat::Html {
+            let [text, page, id] = [&*text, &*page, event.page.as_str()].map(escape_html);
+            writeln!(
+                self.output,
+                "<p class=\"event\"><time>{time}</time> {text} (<a href=\"#{id}\">{page}</a>)</p>"
+            )
+        } else {
+            let [text, page] = [&*text, &*page].map(escape);
+            writeln!(self.output, "{time} -- {text} ({page})\n")
+        }
+    }
+
+    /// Writes a heading if a new day has begun, and returns the time of day.
+    fn begin_line(&mut self, time: Ts) -> io::Result<String> {
+        let moment = Timestamp::from_microsecond(time.0).unwrap_or_default();
+        let moment = moment.to_zoned_datetime(self.zone.clone());
+        if self.day.replace(moment.date()) != Some(moment.date()) {
+            let day = moment.strftime("%A, %Y-%m-%d");
+            match self.format {
+                ExportFormat::Html => writeln!(self.output, "<h3>{day}</h3>")?,
+                _ => writeln!(self.output, "## {day}\n")?,
+            }
+        }
+        Ok(moment.strftime("%H:%M").to_string())
     }
 }
 
@@ -321,7 +382,7 @@ mod tests {
     fn export(format: ExportFormat, message: &Message) -> String {
         let mut output = Vec::new();
         let mut writer = ExportWriter::new(format, &mut output);
-        writer.message(message).unwrap();
+        writer.message(message, &[]).unwrap();
         String::from_utf8(output).unwrap()
     }
 
@@ -366,6 +427,48 @@ mod tests {
         let id = "aaaa.&quot;&gt;&lt;script&gt;alert(1)&lt;/script&gt;";
         assert!(html.contains(&format!("<article id=\"{id}\">")), "{html}");
         assert!(html.contains(&format!("href=\"#{id}\">")), "{html}");
+    }
+
+    fn export_page_with_reply(format: ExportFormat) -> String {
+        let page = message(Some("DiskFull"));
+        let mut reply = message(Some("on it"));
+        reply.ts.0 += 2;
+        let event = |after: i64, text: &str| PageEvent {
+            page: page.id.clone(),
+            at: Ts(page.ts.0 + after),
+            kind: "paged".to_owned(),
+            text: text.to_owned(),
+        };
+        let mut output = Vec::new();
+        let mut writer = ExportWriter::new(format, &mut output);
+        let timeline = [event(-1, "paged <bo>"), event(3, "resolved")];
+        writer.message(&page, &timeline).unwrap();
+        writer.message(&reply, &[]).unwrap();
+        writer.end_room().unwrap();
+        String::from_utf8(output).unwrap()
+    }
+
+    #[test]
+    fn the_events_of_a_page_follow_it_between_the_other_messages() {
+        for (format, paged) in [
+            (ExportFormat::Markdown, "paged \\<bo>"),
+            (ExportFormat::Html, "paged &lt;bo&gt;"),
+        ] {
+            let text = export_page_with_reply(format);
+            let places = ["DiskFull", paged, "on it", "resolved"].map(|part| text.find(part));
+            assert!(places[0].is_some() && places.is_sorted(), "{text}");
+        }
+    }
+
+    #[test]
+    fn in_json_the_timeline_is_a_field_of_its_page() {
+        let text = export_page_with_reply(ExportFormat::Json);
+        let lines = Vec::from_iter(text.lines());
+        assert_eq!(lines.len(), 2);
+        let frame = ServerFrame::decode(lines[0]).unwrap();
+        assert_eq!(frame, ServerFrame::NewMessage(message(Some("DiskFull"))));
+        let page: serde_json::Value = serde_json::from_str(lines[0]).unwrap();
+        assert_eq!(page["timeline"][1]["text"], "resolved");
     }
 
     #[test]

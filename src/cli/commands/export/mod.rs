@@ -5,7 +5,9 @@ mod files;
 mod formats;
 mod markdown;
 mod operator;
+mod timelines;
 
+use std::collections::HashSet;
 use std::io::{self, BufWriter, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -39,6 +41,7 @@ const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// Export the messages of rooms, to read them or to take them elsewhere
 ///
 /// Without --room, exports all rooms that you can read, but no direct conversations.
+/// Pages come with their timelines, except in the operator's exports.
 #[derive(Debug, Args)]
 pub struct Export {
     #[command(flatten)]
@@ -274,6 +277,10 @@ async fn write_rooms<W: Write>(
     writer: &mut ExportWriter<W>,
     files: &mut Option<FileExport>,
 ) -> Result<usize, ExportError> {
+    let pages = match reader {
+        Reader::Session(script) => timelines::page_ids(script, since).await?,
+        Reader::Operator(..) => HashSet::new(),
+    };
     writer.begin()?;
     let mut count = 0;
     for (nth, info) in rooms.iter().enumerate() {
@@ -299,7 +306,13 @@ async fn write_rooms<W: Write>(
                 if let Some(files) = files {
                     files.save(message).await?;
                 }
-                writer.message(message)?;
+                let timeline = match reader {
+                    Reader::Session(script) if pages.contains(&message.id) => {
+                        timelines::load(script, &room, message).await?
+                    }
+                    _ => Vec::new(),
+                };
+                writer.message(message, &timeline)?;
             }
             count += messages.len();
             match messages.last() {
@@ -307,6 +320,7 @@ async fn write_rooms<W: Write>(
                 _ => break,
             }
         }
+        writer.end_room()?;
         // Leaves the room, because a session can be in only a limited number of rooms.
         if let Reader::Session(script) = reader {
             let leave = Command::Leave { room };

@@ -87,7 +87,10 @@ pub struct Send {
     pub original: bool,
     /// Page the people and groups that the text names, until one of them acknowledges it. The exit code is 1 if one of them cannot be paged
     #[arg(long)]
-    pub urgent: bool,
+    page: bool,
+    /// Like --page, but a variable or the configuration file can set it too
+    #[arg(long, hide = true)]
+    urgent: bool,
     /// Reply in the thread of this message, which is in the same room
     #[arg(long, value_name = "LINK | ID", value_parser = parse_message)]
     pub reply_to: Option<MessageId>,
@@ -102,6 +105,10 @@ pub struct Send {
 impl Send {
     /// The id of `--json`. A variable or setting of that name is meant for `chat tail`, and must not make `send` print.
     pub(crate) const JSON: &str = "send_json";
+
+    fn is_page(&self) -> bool {
+        self.page || self.urgent
+    }
 }
 
 /// Says how `chat send` was told its room.
@@ -122,7 +129,7 @@ pub(crate) async fn run(args: &Send) -> Result<(), ExitError> {
     let mut texts = if !has_files || args.text.is_some() {
         let text = read_text(args)?;
         let is_argument = args.text.as_ref().is_some_and(|text| text != "-");
-        into_messages(&text, is_argument, is_markdown(args), args.urgent)
+        into_messages(&text, is_argument, is_markdown(args), args.is_page())
     } else {
         Vec::new()
     };
@@ -157,7 +164,7 @@ pub(crate) async fn run(args: &Send) -> Result<(), ExitError> {
         texts,
         last_nonce,
         reply_to: args.reply_to.clone(),
-        is_urgent: args.urgent,
+        is_urgent: args.is_page(),
     };
     let mut delivered = deliver(&mut script, &args.room, outgoing, &mut print_warning).await;
     if let Ok(id) = &delivered {

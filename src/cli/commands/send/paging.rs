@@ -1,4 +1,4 @@
-//! `--urgent`: makes a stored message a page, and checks that it reaches everybody whom it names.
+//! `--page`: makes a stored message a page, and checks that it reaches everybody whom it names.
 
 use std::collections::BTreeSet;
 

@@ -15,7 +15,14 @@ use tokio::time::timeout;
 use super::Send;
 
 /// People put these into a text by mistake, and the message then lacks something.
-const OPTIONS: [&str; 5] = ["--urgent", "--reply-to", "--file", "--plain", "--markdown"];
+const OPTIONS: [&str; 6] = [
+    "--page",
+    "--urgent",
+    "--reply-to",
+    "--file",
+    "--plain",
+    "--markdown",
+];
 
 pub(super) const UNREAD_INPUT: &str = "standard input is not sent. If it is not meant for the chat, add </dev/null; to attach it, --file - --file-name NAME";
 
@@ -79,6 +86,7 @@ mod tests {
         for text in [
             "--urgent @ann help",
             "@ann help --urgent",
+            "@ann help --page",
             "--urgnt",
             "log --file a",
         ] {

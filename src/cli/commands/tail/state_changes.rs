@@ -1,11 +1,12 @@
 //! Finds the changes that a person who watches a room must see, although they are no new messages: an alert recovers,
-//! or a page is acknowledged, resolved or open again. All other edits stay unprinted.
+//! or a page is acknowledged, snoozed, handed over, paused, resolved or open again. All other edits stay unprinted.
 
 use std::collections::VecDeque;
 
 use chat_protocol::requests::{Urgency, UrgentMessage};
 use chat_protocol::server::{Message, MessageUpdate};
-use chat_protocol::{MessageId, Ts};
+use chat_protocol::{MessageId, Ts, Uid};
+use jiff::tz::TimeZone;
 
 /// The heading of a message about firing alerts begins with this.
 const FIRING: &str = "🔥 firing";
@@ -26,7 +27,31 @@ pub(super) struct StateChanges {
     started: Ts,
     /// The printed messages that were about firing alerts.
     alerts: VecDeque<Message>,
-    pages: VecDeque<(MessageId, Urgency)>,
+    pages: VecDeque<(MessageId, PageState)>,
+}
+
+/// The parts of a page whose change is worth a line. A repetition or an escalation is not.
+#[derive(Clone, PartialEq)]
+struct PageState {
+    urgency: Urgency,
+    rings_at: Option<Ts>,
+    handed_over_by: Option<Uid>,
+}
+
+impl PageState {
+    const NEW: PageState = PageState {
+        urgency: Urgency::Open,
+        rings_at: None,
+        handed_over_by: None,
+    };
+
+    fn of(page: &UrgentMessage) -> PageState {
+        PageState {
+            urgency: page.state,
+            rings_at: page.rings_at,
+            handed_over_by: page.handed_over_by.as_ref().map(|user| user.uid.clone()),
+        }
+    }
 }
 
 impl StateChanges {
@@ -59,21 +84,22 @@ impl StateChanges {
 
     /// The first report of a page from before the start is no change.
     pub(super) fn take_page(&mut self, page: &UrgentMessage, now: Ts) -> Option<StateChange> {
+        let state = PageState::of(page);
         let before = match self.pages.iter_mut().find(|(id, _)| *id == page.id) {
-            Some((_, state)) => std::mem::replace(state, page.state),
+            Some((_, known)) => std::mem::replace(known, state.clone()),
             None => {
-                push_bounded(&mut self.pages, (page.id.clone(), page.state));
+                push_bounded(&mut self.pages, (page.id.clone(), state.clone()));
                 if page.since < self.started {
                     return None;
                 }
-                Urgency::Open
+                PageState::NEW
             }
         };
-        (before != page.state).then(|| StateChange {
+        (before != state).then(|| StateChange {
             ts: now,
             from: page.from.clone(),
             text: page.name().to_owned(),
-            note: format!("page {}", page.state_text()),
+            note: page_note(page, now),
         })
     }
 
@@ -93,6 +119,16 @@ impl StateChanges {
             text: chat_markup::headline(alert.text.as_deref()?),
             note: "edited".to_owned(),
         })
+    }
+}
+
+fn page_note(page: &UrgentMessage, now: Ts) -> String {
+    let state = page.state_text_in(&TimeZone::system(), now);
+    // The text of a paused page begins with "not paged".
+    if page.paused_by.is_some() {
+        state
+    } else {
+        format!("page {state}")
     }
 }
 
@@ -185,6 +221,40 @@ mod tests {
         assert_eq!(
             notes_of_page(200, &states),
             ["page acknowledged", "page waiting for bo", "page resolved"]
+        );
+    }
+
+    #[test]
+    fn a_pause_a_snooze_and_a_handover_are_changes_although_the_state_stays() {
+        let ann = json!({"name": "ann", "uid": "cccc"});
+        let mut changes = StateChanges::new(STARTED);
+        let mut note = |mut page: serde_json::Value| {
+            let common = json!({
+                "room": "ops", "id": "aaaa.n", "from": "alerts", "text": "DiskFull", "since": 200,
+                "people": [{"name": "bo", "uid": "bbbb"}], "round": 0,
+            });
+            let fields = page.as_object_mut().unwrap();
+            fields.extend(common.as_object().unwrap().clone());
+            let change = changes.take_page(&serde_json::from_value(page).unwrap(), STARTED);
+            change.unwrap().note
+        };
+        let time = Ts(300).format(&TimeZone::system(), "%H:%M");
+        assert_eq!(
+            note(json!({"state": "acknowledged", "paused_by": "cy", "rings_at": 300})),
+            format!("not paged: paused by cy until {time}")
+        );
+        assert_eq!(
+            note(json!({"state": "acknowledged", "acknowledged_by": ann, "rings_at": 400})),
+            format!("page snoozed by ann until {time}")
+        );
+        assert_eq!(
+            note(json!({"state": "acknowledged", "acknowledged_by": ann})),
+            "page acknowledged by ann"
+        );
+        assert_eq!(note(json!({"state": "open"})), "page waiting for bo");
+        assert_eq!(
+            note(json!({"state": "open", "handed_over_by": ann})),
+            "page handed over by ann, waiting for bo"
         );
     }
 

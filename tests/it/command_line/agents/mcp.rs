@@ -231,8 +231,13 @@ async fn read_shows_reactions_and_the_state_of_a_page() {
     let token = team.chat.space.path("deploy");
     let as_app = ["--token-file", path_str(&token)];
     let thread = team.call(&as_app, "read", &json!({"message": id}));
-    let signs = "    + ✅ bo\n    + 🚨 cy\n-- Its author's 🚨 marks";
-    assert!(result_text(&thread).contains(signs), "{thread}");
+    let taken =
+        "    + ✅ bo\n    + 🚨 cy\n-- That message has paged bo. State: acknowledged by bo.\n";
+    assert!(result_text(&thread).contains(taken), "{thread}");
+    assert!(
+        result_text(&thread).ends_with(" -- bo acknowledged\n"),
+        "{thread}"
+    );
 
     accepted(&mut team.cy, urgent(false)).await;
     let thread = team.call(&[], "read", &json!({"message": id}));
