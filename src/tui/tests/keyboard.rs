@@ -84,7 +84,11 @@ fn the_editors_text_goes_into_no_other_room() {
 fn help_has_every_usage_key_and_name_in_full() {
     let letters = |text: &str| text.replace(' ', "");
     for columns in [38, 74, 118] {
-        let lines = help::text(&TestClient::new(80, 24).state, columns);
+        let mut state = TestClient::new(80, 24).state;
+        let mut lines = help::text(&state, columns);
+        // Only a search lists the commands about administration.
+        state.input.help_query = "/".to_owned();
+        lines.extend(help::text(&state, columns));
         assert!(lines.iter().all(|line| line.width() <= columns));
         let help = letters(&String::from_iter(lines.iter().map(ToString::to_string)));
         let usages = TerminalCommand::ROWS
@@ -113,10 +117,28 @@ fn the_help_knows_the_ordinary_words() {
         ("override", "/oncall"),
         ("escalation", "/oncall"),
         ("URL", "/link"),
-        ("page", "/urgent"),
+        ("page", "/page"),
+        ("urgent", "/page"),
+        ("snooze", "/ack"),
+        ("maintenance", "/pause"),
+        ("deactivate", "/ban"),
     ] {
         let mut alice = TestClient::in_lobby(80, 24, Vec::new());
         alice.submit(&format!("/help {word}"));
         alice.sees(command);
     }
+}
+
+#[test]
+fn the_help_begins_with_the_daily_commands_and_lists_administration_only_for_a_search() {
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    alice.press(KeyCode::F(1));
+    for row in &TerminalCommand::ROWS[..20] {
+        alice.sees(&format!("/{} ", row.name()));
+    }
+    alice.sees("/admin");
+    let all = crate::view::help::text(&alice.state, 76);
+    assert!(!all.iter().any(|line| line.to_string().contains("/unban")));
+    alice.type_text("unban");
+    alice.sees("/unban NAME");
 }

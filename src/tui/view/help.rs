@@ -32,23 +32,23 @@ const TWO_COLUMNS_FROM_CELLS: usize = 70;
 /// The width in cells of a key or command among the essentials.
 const ESSENTIAL_CELLS: usize = 13;
 
-/// The first screen. Each entry has the name of a key binding, or else a text to type.
+/// The first screen, below the commands of a working day. Each entry has the name of a key binding, or else a text to type.
 #[rustfmt::skip]
 const ESSENTIALS: [(&str, &[(&str, &str)]); 4] = [
     ("Move around", &[
         ("switcher", "find a room or person"), ("active-room", "next unread"), ("show-mentions", "your mentions"),
-        ("show-threads", "your threads"), ("show-pins", "pinned messages"), ("search", "search messages"), ("page-up", "older messages"),
+        ("show-threads", "your threads"), ("show-pins", "pinned messages"), ("search", "search messages"),
     ]),
     ("Write", &[
         ("send", "send"), ("new-line", "new line"), ("complete", "complete a name"), ("edit-last", "edit your last message"),
-        ("/msg NAME", "direct message"), ("/join ROOM", "join or create a room"), ("/file PATH", "attach a file"),
+        ("/file PATH", "attach a file"), ("/", "list the commands"),
     ]),
     ("Act on a message", &[
         ("select", "select one, and then:"), ("message-reply", "reply"), ("message-thread", "open its thread"),
         ("message-react", "react"), ("message-pin", "pin"), ("message-later", "save for later"),
     ]),
     ("More", &[
-        ("/", "list the commands"), ("/notify", "notifications"), ("acknowledge-urgent", "acknowledge an alert"),
+        ("acknowledge-urgent", "acknowledge a page"), ("/notify", "notifications"), ("/admin", "administration"),
         ("alt-prefix", "use in place of Alt"), ("cancel", "close or cancel"), ("quit", "quit"),
     ]),
 ];
@@ -148,7 +148,7 @@ pub fn draw(state: &State, row: usize, screen: Rect, buffer: &mut Buffer) {
 pub(crate) fn text(state: &State, cells: usize) -> Vec<Line<'static>> {
     let theme = state.theme;
     let query = state.input.help_query.trim().to_lowercase();
-    let mut found = entries(state);
+    let mut found = entries(state, !query.is_empty());
     found.retain(|entry| {
         let text = [
             &entry.label,
@@ -208,7 +208,7 @@ fn essentials(state: &State, cells: usize) -> Vec<Line<'static>> {
             Span::raw(pad(help, (cells / columns).saturating_sub(ESSENTIAL_CELLS))),
         ]
     };
-    let mut lines = Vec::new();
+    let mut lines = daily_commands(theme, cells);
     for groups in ESSENTIALS.chunks(columns) {
         lines.push(Line::default());
         lines.push(
@@ -227,19 +227,27 @@ fn essentials(state: &State, cells: usize) -> Vec<Line<'static>> {
             );
         }
     }
-    lines.push(Line::default());
-    let key = state.keys.first(Action::PageDown);
-    let footer = format!(
-        "{}: all keys and commands",
-        key.as_deref().unwrap_or("Below")
-    );
-    lines.extend(wrap(&[(&footer, theme.quiet())], cells));
     lines
 }
 
-fn entries(state: &State) -> Vec<Entry> {
+/// Returns the names in the table's first section. They are explained right after the essentials.
+fn daily_commands(theme: Theme, cells: usize) -> Vec<Line<'static>> {
+    let section = TerminalCommand::ROWS[0].section;
+    let rows = TerminalCommand::ROWS.iter();
+    let daily = rows.take_while(|row| row.section == section);
+    let names = Vec::from_iter(daily.map(|row| format!("/{}", row.name()))).join(" ");
+    let mut lines = wrap(&[(&names, theme.inline_code())], cells.saturating_sub(1));
+    for line in &mut lines {
+        line.spans.insert(0, Span::raw(" "));
+    }
+    lines.insert(0, Line::styled(section, theme.strong()));
+    lines
+}
+
+fn entries(state: &State, with_administration: bool) -> Vec<Entry> {
     let mut entries = Vec::new();
-    for command in TerminalCommand::ROWS {
+    let commands = TerminalCommand::ROWS.iter();
+    for command in commands.filter(|command| with_administration || !command.is_administration()) {
         entries.push(Entry {
             section: command.section,
             label: format!("/{}", command.usage()),
