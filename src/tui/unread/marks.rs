@@ -13,6 +13,12 @@ use crate::rooms::membership;
 pub fn mark_unread(state: &mut State, id: MessageId) -> Outcome {
     let shown = state.room().and_then(|room| room.to_room_ref());
     let room = shown.ok_or("no room is open: /join ROOM opens one")?;
+    let message = state.room().and_then(|room| room.timeline.message(&id));
+    let until = if message.is_some_and(|message| message.reply_to.is_some()) {
+        "open its thread"
+    } else {
+        "come back to this room"
+    };
     mark(
         state,
         request::MarkUnread {
@@ -26,7 +32,7 @@ pub fn mark_unread(state: &mut State, id: MessageId) -> Outcome {
     room.read_lost = false;
     room.count.read_up_to = None;
     room.first_unread = room.timeline.position(&id).cloned();
-    state.show_flash("marked as unread, until you come back to this room");
+    state.show_flash(format!("marked as unread, until you {until}"));
     selection::leave(state);
     Ok(())
 }

@@ -143,3 +143,12 @@ fn editing_ends_when_the_message_is_deleted_and_the_text_stays() {
     alice.hear(update(&own, 5, "deleted", json!(true)));
     alice.sees("> first try");
 }
+
+#[test]
+fn a_reply_stays_marked_as_unread_until_its_thread_is_opened() {
+    let mut alice = with_thread();
+    alice.hold(&["mark_unread"]);
+    open_thread(&mut alice);
+    alice.submit("/unread");
+    assert_eq!(alice.flash(), "marked as unread, until you open its thread");
+}
