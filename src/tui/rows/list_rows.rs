@@ -8,6 +8,7 @@ use crate::layout::{self, PickerParts};
 use crate::model::message_list::{ListKind, MessageList};
 use crate::model::offline_copy::files::NOT_COPIED;
 use crate::model::state::State;
+use crate::model::unsent;
 use crate::text::file_lines;
 use crate::text::sanitize::{sanitize_text, truncate};
 use crate::text::wrap::wrap;
@@ -40,6 +41,7 @@ fn whole_text(state: &State, shown: &MessageList) -> Option<Vec<Line<'static>>> 
             ListKind::Pins(_) | ListKind::Saved | ListKind::Lost
         )
     })?;
+    let message = &*unsent::with_waiting(state, message);
     let theme = state.theme;
     let area = layout::search(state.window.size).list;
     let renderer = TextRenderer {

@@ -12,6 +12,7 @@ use crate::input::keys::{Action, ListAction};
 use crate::layout;
 use crate::model::message_list::{ListKind, MessageList};
 use crate::model::state::State;
+use crate::model::unsent;
 use crate::rows::file_rows::{self, FILE_SIGN};
 use crate::rows::list_rows::{self, ListRows};
 use crate::text::file_lines;
@@ -88,12 +89,13 @@ pub fn draw(state: &State, shown: &MessageList, buffer: &mut Buffer) {
     } = list_rows::lay_out(state, shown);
     entries.dedup();
     let rows = entries.into_iter().flat_map(|at| {
-        let message = &shown.list.found[at];
+        let message = &*unsent::with_waiting(state, &shown.list.found[at]);
         let label = match shown.reminders.get(&message.id) {
             Some(at) => state.format_time(*at, " reminder %a %-d %b %H:%M ·"),
             None if shown.unread.contains(&message.id) => " new".to_owned(),
             None => copied_replies(state, shown, message).unwrap_or_default(),
         };
+        let label = unsent::pending_labels(state, &message.id).concat() + &label;
         let heading = heading(state, message, label, at == shown.list.at, cells);
         let whole = whole.take_if(|_| at == shown.list.at);
         std::iter::once(heading).chain(whole.unwrap_or_else(|| text(state, message, cells)))

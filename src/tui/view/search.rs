@@ -13,6 +13,7 @@ use crate::input::keys::{Action, ListAction};
 use crate::layout::{result_rows, search as regions};
 use crate::model::search::Phase;
 use crate::model::state::State;
+use crate::model::unsent;
 use crate::rows::list_rows::{search_layout, visible_search_results};
 use crate::text::file_lines;
 use crate::text::sanitize::{truncate, width};
@@ -133,6 +134,7 @@ fn results(state: &State, cells: usize) -> Vec<Line<'static>> {
     let first = search.list.visible_start(count);
     let in_sight = search.list.found.iter().enumerate().skip(first).take(count);
     let rows = in_sight.flat_map(|(at, message)| {
+        let message = &*unsent::with_waiting(state, message);
         let mut rows = vec![result_heading(state, message, at == search.list.at, cells)];
         rows.extend(result_text(state, message, &words, cells));
         rows
@@ -152,8 +154,10 @@ fn result_heading(state: &State, message: &Message, chosen: bool, cells: usize) 
     };
     let sign = if chosen { "▸ " } else { "  " };
     let room = state.title_of(&message.room);
-    let when = format_time(state, message.ts);
-    let left = cells.saturating_sub(2 + width(&when) + 1);
+    let waiting = unsent::pending_labels(state, &message.id).concat();
+    let when = format!("{waiting} {}", format_time(state, message.ts));
+    let when = when.trim_start();
+    let left = cells.saturating_sub(2 + width(when) + 1);
     let from = truncate(&message.from, left);
     let mark = state.directory.mark_of(&message.uid);
     let room = truncate(
@@ -166,7 +170,7 @@ fn result_heading(state: &State, message: &Message, chosen: bool, cells: usize) 
         Span::styled(from, on(theme.name(&message.uid))),
         Span::styled(room, on(theme.quiet())),
         Span::styled(" ".repeat(gap), on(theme.plain())),
-        Span::styled(truncate(&when, cells.saturating_sub(2)), on(theme.quiet())),
+        Span::styled(truncate(when, cells.saturating_sub(2)), on(theme.quiet())),
         Span::styled(" ", on(theme.plain())),
     ])
 }

@@ -115,3 +115,21 @@ fn an_edit_asks_before_it_overwrites_each_newer_text() {
     alice.press(KeyCode::Enter);
     assert_eq!(json!(alice.sent_writes())[0]["text"], "mine too");
 }
+
+#[test]
+fn a_list_shows_the_changes_that_wait_for_the_node() {
+    for (line, text, label) in [
+        ("/edit ours", "ours", "… changing"),
+        ("/delete", "mine", "… deleting"),
+    ] {
+        let mut alice = with_two_messages().holding(&["pins"]);
+        alice.submit(line);
+        alice.submit("/pins");
+        let pins = json!({"type": "pins", "room": "lobby", "messages": [mine()], "more": false});
+        alice.answer("pins", pins);
+        alice.wait(1);
+        alice.sees("1 pinned");
+        alice.sees(&format!("  {text}"));
+        alice.sees(label);
+    }
+}
