@@ -14,6 +14,7 @@ mod attention;
 mod later;
 mod messages;
 mod notifications;
+mod paging;
 pub(super) mod people;
 mod private_rooms;
 mod profile;
@@ -85,12 +86,12 @@ fn handle(state: &mut State, command: TerminalCommand, words: &str) -> Outcome {
         TerminalCommand::Edit => messages::edit(state, words),
         TerminalCommand::Delete => messages::delete(state, words),
         TerminalCommand::Me => messages::send_action(state, words),
-        TerminalCommand::Urgent => attention::urgent(state, words),
-        TerminalCommand::Ack => attention::acknowledge(state, words),
-        TerminalCommand::Resolve => attention::resolve(state, words),
-        TerminalCommand::Pages => attention::pages(state, words),
+        TerminalCommand::Urgent => paging::page(state, words),
+        TerminalCommand::Ack => paging::acknowledge(state, words),
+        TerminalCommand::Resolve => paging::resolve(state, words),
+        TerminalCommand::Pages => crate::admin::pages::open(state, words),
         TerminalCommand::OnCall => crate::admin::open_shifts(state, words),
-        TerminalCommand::Pause => attention::pause(state, words),
+        TerminalCommand::Pause => paging::pause(state, words),
         TerminalCommand::File => messages::file(state, words),
         TerminalCommand::Files => messages::files(state),
         TerminalCommand::Forward => messages::forward(state, words),

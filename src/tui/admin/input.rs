@@ -5,7 +5,7 @@ use crossterm::event::{KeyCode, KeyEvent};
 use ratatui::layout::Position;
 
 use super::layout::{self, Target};
-use super::{load, open_row, send_change, shown, tabs};
+use super::{load, open_panel, open_row, open_thread, send_change, shown, tabs};
 use crate::input::composer::Composer;
 use crate::input::keys::{Action, ListAction, typed};
 use crate::model::event::Effect;
@@ -59,6 +59,7 @@ pub(crate) fn button_at(state: &State, panel: &AdminPanel, cell: Position) -> Op
         | Entry::Filters
         | Entry::Field(..)
         | Entry::Copy(_)
+        | Entry::Thread(_)
         | Entry::Back(_) => None,
     }
 }
@@ -115,7 +116,7 @@ fn next_list(state: &mut State, step: isize) {
 }
 
 fn show_list(state: &mut State, list: ListName) {
-    state.panel = Some(Panel::Admin(Box::new(AdminPanel::new(Some(list)))));
+    open_panel(state, list, "");
     load(state);
 }
 
@@ -254,6 +255,10 @@ pub(super) fn activate(state: &mut State) {
         Some(Entry::Copy(credential)) => {
             let text = credential.text().to_owned();
             state.effects.push(Effect::Copy(text));
+        }
+        Some(Entry::Thread(id)) => {
+            let id = id.clone();
+            open_thread(state, id);
         }
         Some(Entry::Back(_)) => go_back(state),
         None => {}

@@ -18,6 +18,8 @@ const SHIFT_TIME_FORMAT: &str = "%a %Y-%m-%d %H:%M";
 
 /// Columns shrink to this width, the widest first. After that, the last ones are left to the row's details.
 const COLUMN_CELLS_MIN: usize = 13;
+/// Pages differ only after the alert's name, so their column stays wider.
+const PAGE_CELLS_MIN: usize = 28;
 const LABEL_CELLS: usize = 29;
 
 #[derive(Clone, Copy)]
@@ -164,8 +166,12 @@ impl Layout<'_> {
                 .flat_map(|note| self.wrapped(note, theme.quiet())),
         );
         if notes.len() > height / 2 {
+            let more = match panel.list {
+                Some(ListName::Status) => "… /health shows all alarms".to_owned(),
+                _ => format!("… {} more lines", notes.len() - height / 2),
+            };
             notes.truncate(height / 2);
-            notes.push(Line::styled("… /health shows all alarms", theme.quiet()));
+            notes.push(Line::styled(more, theme.quiet()));
         }
         let in_sight = height
             .saturating_sub(self.lines.len() + notes.len() + 3)
@@ -183,18 +189,23 @@ impl Layout<'_> {
     fn rows(&mut self, first: usize, rows: &[&Row]) {
         let columns = &self.panel.table.columns;
         let is_crowded = columns.len() > 5 && self.cells() < 110;
-        let needs_times = self.panel.list == Some(ListName::Shifts);
+        let list = self.panel.list;
+        let time_format = match (list, is_crowded) {
+            (Some(ListName::Shifts), true) => "%a %m-%d %H:%M",
+            (Some(ListName::Shifts), false) => SHIFT_TIME_FORMAT,
+            (Some(ListName::Pages), true) => "%-d %b %H:%M",
+            (_, true) => "%Y-%m-%d",
+            (_, false) => TIME_FORMAT,
+        };
         let is_time = |at: usize| {
             rows.iter()
                 .any(|row| matches!(row.cells.get(at), Some(Cell::Time { .. })))
         };
-        let may_shrink = Vec::from_iter((0..columns.len()).map(|at| !(needs_times && is_time(at))));
-        let time_format = match (needs_times, is_crowded) {
-            (true, true) => "%a %m-%d %H:%M",
-            (true, false) => SHIFT_TIME_FORMAT,
-            (false, true) => "%Y-%m-%d",
-            (false, false) => TIME_FORMAT,
-        };
+        let widths_min = Vec::from_iter((0..columns.len()).map(|at| match list {
+            Some(ListName::Shifts | ListName::Pages) if is_time(at) => usize::MAX,
+            Some(ListName::Pages) if at == 0 => PAGE_CELLS_MIN.min(self.cells() / 2),
+            _ => COLUMN_CELLS_MIN,
+        }));
         let rows =
             Vec::from_iter(rows.iter().map(|row| {
                 Vec::from_iter(row.cells.iter().map(|cell| self.cell(cell, time_format)))
@@ -213,29 +224,12 @@ impl Layout<'_> {
                 .max()
                 .filter(|cells| *cells > 0)
         };
-        let mut widths = Vec::from_iter((0..columns.len()).map(|at| {
+        let widths = Vec::from_iter((0..columns.len()).map(|at| {
             widest(at).map_or(0, |cells| {
                 cells.max(width(&heading[at].0)).min(self.cells())
             })
         }));
-        while widths
-            .iter()
-            .filter(|column_width| **column_width > 0)
-            .map(|column_width| column_width + 2)
-            .sum::<usize>()
-            > self.cells()
-        {
-            match widths
-                .iter_mut()
-                .zip(&may_shrink)
-                .filter_map(|(column_width, may_shrink)| may_shrink.then_some(column_width))
-                .max()
-                .filter(|column_width| **column_width > COLUMN_CELLS_MIN)
-            {
-                Some(widest) => *widest -= 1,
-                None => _ = widths.pop(),
-            }
-        }
+        let widths = fit_columns(widths, &widths_min, self.cells());
         let spans = |cells: Vec<(String, Style)>| {
             let shown = cells
                 .into_iter()
@@ -408,6 +402,7 @@ impl Layout<'_> {
             Entry::Submit => "Continue".to_owned(),
             Entry::Confirm(question) => question.button.clone(),
             Entry::Copy(credential) => format!("Copy: {}", credential.label),
+            Entry::Thread(_) => "Open thread".to_owned(),
             Entry::Back(label) => label.to_owned(),
         };
         self.selectable(
@@ -449,6 +444,26 @@ impl Layout<'_> {
             .push((self.lines.len(), 0..self.cells(), Target::Entry(at)));
         self.lines.push(Line::from(spans));
     }
+}
+
+/// Leaves out the last columns until the others can fit, and then shrinks the widest ones.
+fn fit_columns(mut widths: Vec<usize>, widths_min: &[usize], cells: usize) -> Vec<usize> {
+    let total = |widths: &[usize]| -> usize {
+        let shown = widths.iter().filter(|width| **width > 0);
+        shown.map(|width| width + 2).sum()
+    };
+    let pairs = widths.iter().zip(widths_min);
+    let mut narrowest = Vec::from_iter(pairs.map(|(width, min)| *width.min(min)));
+    while total(&narrowest) > cells {
+        narrowest.pop();
+    }
+    widths.truncate(narrowest.len());
+    while total(&widths) > cells {
+        let shrinkable = (0..widths.len()).filter(|&at| widths[at] > narrowest[at]);
+        let widest = shrinkable.max_by_key(|&at| widths[at]);
+        widths[widest.expect("the narrowest columns fit")] -= 1;
+    }
+    widths
 }
 
 fn how_to_fill(field: &FormField) -> String {

@@ -1,20 +1,22 @@
 //! `/admin`: the node's lists with their actions. This file has the requests, `input` the keys, and `layout` the screen.
-//! `reloading` keeps the screen current.
+//! `reloading` keeps the screen current, and `pages` has what is special about `/pages`.
 
 pub(crate) mod input;
 pub(crate) mod layout;
+pub(crate) mod pages;
 pub(crate) mod reloading;
 
 use chat_protocol::admin::{Action, ChangeReport, ClientZone, FormValues, ListName, Table};
 use chat_protocol::fact::Rank;
-use chat_protocol::request;
+use chat_protocol::{MessageId, request};
 
 use crate::dialogs::answers;
 use crate::model::outcome::Outcome;
 use crate::model::panel::Panel;
 use crate::model::panel::admin::{AdminPanel, Content, Loading, TABS};
 use crate::model::state::State;
-use crate::model::state::asking::Topic;
+use crate::model::state::asking::{Failure, Keepable, Topic};
+use crate::threads::pane;
 
 /// Handles `/admin [LIST] [FILTER]`.
 pub(crate) fn open(state: &mut State, arguments: &str) -> Outcome {
@@ -45,11 +47,15 @@ pub(crate) fn open(state: &mut State, arguments: &str) -> Outcome {
             },
         )
     });
+    open_panel(state, list, filter);
+    load(state);
+    Ok(())
+}
+
+fn open_panel(state: &mut State, list: ListName, filter: &str) {
     let mut panel = AdminPanel::new(Some(list));
     panel.filter.set_text(filter);
     state.panel = Some(Panel::Admin(Box::new(panel)));
-    load(state);
-    Ok(())
 }
 
 pub(crate) fn open_shifts(state: &mut State, filter: &str) -> Outcome {
@@ -78,11 +84,11 @@ pub(crate) fn change_if(state: &mut State, action: Action, is_confirmed: bool) -
     })
 }
 
-/// A member has only their apps and the shifts, and an external member only the shifts.
+/// A member has only their apps, the shifts and the pages, and an external member no apps.
 fn tabs(state: &State) -> Vec<(ListName, &'static str)> {
     TABS.into_iter()
         .filter(|tab| match tab.0 {
-            ListName::Shifts => true,
+            ListName::Shifts | ListName::Pages => true,
             ListName::Apps => !state.is_external(),
             _ => state.rank >= Rank::Administrator,
         })
@@ -117,8 +123,17 @@ fn wanted_page(state: &mut State) -> Option<request::AdminList> {
     })
 }
 
-/// Has one request under way at a time, however fast the user types.
 fn load(state: &mut State) {
+    load_or_else(state, |state, asked, failure| {
+        page_arrived(state, asked, Err(failure.why))
+    });
+}
+
+/// Has one request under way at a time, however fast the user types.
+fn load_or_else(
+    state: &mut State,
+    on_failure: impl FnOnce(&mut State, &request::AdminList, Failure) + Keepable,
+) {
     let Some(request) = wanted_page(state).filter(|_| !state.is_asking(Topic::AdminList)) else {
         return;
     };
@@ -127,7 +142,7 @@ fn load(state: &mut State) {
     let asking = state
         .ask_node(request.clone())
         .about(Topic::AdminList)
-        .on_failure(move |state, failure| page_arrived(state, &failed, Err(failure.why)));
+        .on_failure(move |state, failure| on_failure(state, &failed, failure));
     if let Err(why) = asking.then(move |state, page| page_arrived(state, &answered, Ok(page))) {
         page_arrived(state, &request, Err(why));
     }
@@ -198,6 +213,21 @@ fn open_row(state: &mut State, list: ListName, row: String) {
             if let Some(panel) = waiting(state, id) {
                 panel.open_row = Some(row);
                 panel.push(Content::Details(item));
+            }
+        });
+    note_sent(state, id, sent);
+}
+
+fn open_thread(state: &mut State, message: MessageId) {
+    let id = state.requests.next_id();
+    let sent = state
+        .ask_node(request::Locate { id: message })
+        .on_failure(move |state, failure| failed(state, id, failure.why))
+        .then(move |state, located| {
+            if waiting(state, id).is_some() {
+                state.panel = None;
+                state.monitor.open = false;
+                pane::open_in(state, &located.room, located.id);
             }
         });
     note_sent(state, id, sent);

@@ -1,4 +1,4 @@
-//! Keeps the shown list or details current. The node reports no changes of them, except of groups.
+//! Keeps the shown list or details current. The node reports no changes of them, except of groups and pages.
 
 use std::time::Duration;
 
@@ -150,11 +150,12 @@ fn replace_details(panel: &mut AdminPanel, details: RowDetails) {
         match &mut screen.content {
             Content::Details(known) => {
                 // "Back" stands before the actions, and takes the selection from one that is gone.
-                let selected = screen
-                    .at
-                    .checked_sub(1)
-                    .and_then(|at| known.actions.get(at));
-                let same = selected.and_then(|form| position(&form.label));
+                let action_at = screen.at.checked_sub(1);
+                let same = action_at.and_then(|at| match known.actions.get(at) {
+                    Some(form) => position(&form.label),
+                    // "Open thread" stands behind the actions.
+                    None => details.thread.as_ref().map(|_| details.actions.len()),
+                });
                 screen.at = same.map_or(0, |at| at + 1);
                 *known = details.clone();
             }

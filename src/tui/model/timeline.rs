@@ -6,6 +6,7 @@
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
+use chat_protocol::requests::PageEvent;
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, Origin, Ts};
 
@@ -47,6 +48,8 @@ pub enum Item {
     },
     /// A note from the client itself, or the notice that the topic has changed.
     Note(Note),
+    /// A row of a page's timeline, in its thread.
+    PageEvent(PageEvent),
 }
 
 /// A message, and what this client knows about it.
@@ -64,7 +67,7 @@ impl Item {
     pub(crate) fn post(&self) -> Option<&Post> {
         match self {
             Item::Post(post) => Some(post),
-            Item::Presence { .. } | Item::Note(_) => None,
+            Item::Presence { .. } | Item::Note(_) | Item::PageEvent(_) => None,
         }
     }
 
@@ -175,6 +178,10 @@ impl Timeline {
 
     fn shows(&self, item: &Item) -> bool {
         let is_folded = |post: &Post| self.folded.hidden.contains(&post.message.id);
+        if let Item::PageEvent(event) = item {
+            let page = self.post(&event.page);
+            return page.is_some_and(|page| !page.ignored && !page.message.deleted);
+        }
         item.is_shown() && !item.post().is_some_and(is_folded)
     }
 
@@ -189,14 +196,14 @@ impl Timeline {
     pub fn post_mut(&mut self, id: &MessageId) -> Option<&mut Post> {
         match self.items.get_mut(self.positions.get(id)?) {
             Some(Item::Post(post)) => Some(post),
-            Some(Item::Presence { .. } | Item::Note(_)) | None => None,
+            Some(Item::Presence { .. } | Item::Note(_) | Item::PageEvent(_)) | None => None,
         }
     }
 
     pub fn posts_mut(&mut self) -> impl Iterator<Item = &mut Post> {
         self.items.values_mut().filter_map(|item| match item {
             Item::Post(post) => Some(&mut **post),
-            Item::Presence { .. } | Item::Note(_) => None,
+            Item::Presence { .. } | Item::Note(_) | Item::PageEvent(_) => None,
         })
     }
 
@@ -241,7 +248,7 @@ impl Timeline {
                 }
                 outermost
             }
-            Item::Post(_) | Item::Presence { .. } | Item::Note(_) => true,
+            Item::Post(_) | Item::Presence { .. } | Item::Note(_) | Item::PageEvent(_) => true,
         });
         let gone = held - self.items.len();
         self.has_dropped_ignored |= gone > 0;

@@ -6,6 +6,7 @@ use chat_protocol::requests::{UrgentAlert, UrgentMessage};
 
 use crate::model::offline_copy::Unsaved;
 use crate::model::state::State;
+use crate::urgent::alerts;
 
 /// The client writes all of them with each change of the copy, and a storm of alerts can have thousands.
 const COPIED_MAX: usize = 100;
@@ -17,8 +18,7 @@ pub(super) fn copy(state: &mut State) {
     }
     let waits = |page: &UrgentMessage| page.alert_for(|uid| state.is_me(uid)) != UrgentAlert::None;
     let all = state.attention.urgent.iter();
-    let mut kept =
-        Vec::from_iter(all.filter(|page| waits(page) || page.may_acknowledge == Some(true)));
+    let mut kept = Vec::from_iter(all.filter(|page| waits(page) || alerts::is_offered(page)));
     kept.sort_by_key(|page| (!waits(page), Reverse(page.since)));
     kept.truncate(COPIED_MAX);
     kept.sort_by_key(|page| page.since);

@@ -7,26 +7,30 @@ use ratatui::text::{Line, Span};
 use crate::model::room::TuiRoom;
 use crate::model::state::State;
 use crate::text::sanitize::{truncate, width};
+use crate::text::wrap::wrap;
 
-/// Returns the row that says whom an urgent message waits for, or who has taken it.
+/// A page's state wraps up to this length, because it ends with the time at which the page rings again. A longer one is
+/// a list of names.
+const STATE_CELLS_MAX: usize = 80;
+
+/// Returns the rows that say whom an urgent message waits for, or who has taken it.
 pub(super) fn urgency(state: &State, id: &MessageId, cells: usize) -> Vec<Line<'static>> {
     let Some(urgent) = state.urgent_message(id) else {
         return Vec::new();
     };
     let theme = state.theme;
+    let will_ring = urgent.state.waits() || urgent.rings_at.is_some();
+    let text = urgent.state_text_in(&state.zone, state.now);
     let (text, style) = match urgent.state {
-        Urgency::Open if state.is_acknowledging(id) => (
-            "your acknowledgement is not sent yet".to_owned(),
-            theme.warning(),
-        ),
-        Urgency::Open => (urgent.state_text(), theme.wrong()),
-        Urgency::Unanswered => (urgent.state_text(), theme.warning()),
-        Urgency::Acknowledged | Urgency::Resolved => (urgent.state_text(), theme.good()),
+        _ if will_ring && state.is_acknowledging(id) => {
+            ("your acknowledgement is not sent yet", theme.warning())
+        }
+        Urgency::Open => (text.as_str(), theme.wrong()),
+        _ if will_ring => (text.as_str(), theme.warning()),
+        _ => (text.as_str(), theme.good()),
     };
-    vec![Line::from(Span::styled(
-        truncate(&format!("urgent · {text}"), cells),
-        style,
-    ))]
+    let text = truncate(&format!("urgent · {text}"), cells.max(STATE_CELLS_MAX));
+    wrap(&[(&text, style)], cells)
 }
 
 /// Returns the row with the number of replies to a thread's first message, the unread ones, and who wrote them.

@@ -19,7 +19,7 @@ use crate::model::state::{Me, State};
 use crate::model::timeline::{Item, ItemPosition, Post};
 use crate::model::unsent;
 use crate::text::file_lines;
-use crate::text::sanitize::{expand_tabs, pad, truncate, width};
+use crate::text::sanitize::{expand_tabs, pad, sanitize_text, truncate, width};
 use crate::text::theme::Theme;
 use crate::text::wrap::wrap;
 
@@ -127,6 +127,11 @@ impl<'a> TimelineView<'a> {
                 };
                 let sign = if note.wrong { "!" } else { "·" };
                 self.push_sentence(sign, &note.text, style, &mut rows);
+            }
+            Item::PageEvent(event) => {
+                let text = format!("· {}", sanitize_text(&event.text, false));
+                let lines = wrap(&[(&text, self.theme.quiet())], self.text_cells());
+                self.push_body(Some(place.ts), None, lines, false, &mut rows);
             }
         }
         rows
@@ -348,7 +353,7 @@ impl<'a> TimelineView<'a> {
 
     fn push_presence(&self, came: &[String], went: &[String], rows: &mut Vec<Line<'static>>) {
         let named_max = if self.cells < 70 { 2 } else { 4 };
-        let sides = [(came, "came online"), (went, "went offline")];
+        let sides = [(came, "joined"), (went, "went offline")];
         let sides = sides.iter().filter(|(names, _)| !names.is_empty());
         let sides = sides.map(|(names, did)| format!("{} {did}", join_names(names, named_max)));
         let text = sides.collect::<Vec<_>>().join("; ");

@@ -116,7 +116,7 @@ impl AccountFiles {
         for own in &mut unsent {
             if urgent.iter().any(|follow_up| follow_up.nonce == own.nonce) {
                 own.failed =
-                    Some("you signed out: write it again with /urgent to page anybody".to_owned());
+                    Some("you signed out: write it again with /page to page anybody".to_owned());
             }
         }
         file.save(&unsent)

@@ -255,10 +255,10 @@ fn joins_and_leaves_are_summarized_on_one_line() {
     }
     alice.handle_event(TuiEvent::Resize(66, 24));
     let screen = alice.screen();
-    let told = "ana, bo and 2 others came online;";
+    let told = "ana, bo and 2 others joined;";
     assert!(screen.contains(told), "{screen}");
     alice.handle_event(TuiEvent::Resize(200, 50));
-    let told = "ana, bo, cy and dan came online; bob went offline";
+    let told = "ana, bo, cy and dan joined; bob went offline";
     assert!(alice.screen().contains(told), "{}", alice.screen());
 }
 

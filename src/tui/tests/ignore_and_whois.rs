@@ -73,7 +73,7 @@ fn messages_of_an_ignored_user_are_hidden_until_the_user_is_unignored() {
     let reading = alice.message_rows().join("\n");
     assert!(!reading.contains("boots"), "{reading}");
     assert!(
-        !reading.contains("went offline") && !reading.contains("came online"),
+        !reading.contains("went offline") && !reading.contains("joined"),
         "{reading}"
     );
     assert!(reading.contains("↱ an earlier message"), "{reading}");
@@ -195,7 +195,7 @@ fn joins_separated_only_by_hidden_messages_share_one_notice() {
         alice.receive_message(message(n, "bob", "boots"));
     }
     assert!(
-        alice.screen().contains("dan and eve came online"),
+        alice.screen().contains("dan and eve joined"),
         "{}",
         alice.screen()
     );

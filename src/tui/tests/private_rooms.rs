@@ -243,7 +243,7 @@ fn a_private_room_shows_who_becomes_a_member_and_who_is_none_any_more() {
     ] {
         assert!(screen.contains(change), "{change}: {screen}");
     }
-    assert!(!screen.contains("came online"), "{screen}");
+    assert!(!screen.contains("joined"), "{screen}");
 }
 
 #[test]

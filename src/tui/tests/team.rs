@@ -12,6 +12,7 @@ mod for_later;
 mod going_back;
 mod groups;
 mod idle;
+mod incidents;
 mod live_lists;
 mod lost_messages;
 mod missed_mentions;

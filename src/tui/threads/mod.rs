@@ -2,5 +2,6 @@
 
 pub(super) mod following;
 pub(super) mod next_unread;
+pub(super) mod page_timeline;
 pub(super) mod pane;
 pub(super) mod summaries;

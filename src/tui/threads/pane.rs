@@ -2,9 +2,11 @@
 
 use std::time::Duration;
 
+use chat_protocol::requests::answer;
 use chat_protocol::server::{Message, MessageUpdate};
 use chat_protocol::{MessageId, RoomRef, Ts, request};
 
+use super::page_timeline;
 use crate::conversation;
 use crate::model::offline_copy::files::NOT_COPIED;
 use crate::model::outcome::Outcome;
@@ -58,6 +60,7 @@ pub fn open(state: &mut State, id: MessageId) -> Outcome {
         resume_at: None,
         first_new,
         reload_at: Some(state.now),
+        reload_timeline_at: None,
     }));
     restore_draft(state);
     refresh_copied(state);
@@ -96,6 +99,7 @@ pub fn open_in(state: &mut State, room: &str, id: MessageId) {
 /// Opens the thread that has waited for its room, and loads the open one. The client calls this after each event.
 pub fn follow_up(state: &mut State) {
     load_if_due(state);
+    page_timeline::reload_if_due(state);
     if let Some(pane) = &state.thread
         && pane.room.position == ScrollPosition::Newest
         && !pane.room.holes
@@ -243,17 +247,11 @@ fn request_page(state: &mut State, room: RoomRef, id: MessageId, after: Option<T
                 state.flash_news(failure.why);
             }
         })
-        .then(move |state, page| apply_page(state, &asked, page.id, page.messages, page.more))
+        .then(move |state, page| apply_page(state, &asked, page))
 }
 
 /// Adds a page to the open thread, if that is still the one that was `asked` for, and requests the next.
-fn apply_page(
-    state: &mut State,
-    asked: &MessageId,
-    root: MessageId,
-    messages: Vec<Message>,
-    more: bool,
-) {
+fn apply_page(state: &mut State, asked: &MessageId, page: answer::Thread) {
     let Some(pane) = state
         .thread
         .as_deref_mut()
@@ -261,13 +259,17 @@ fn apply_page(
     else {
         return;
     };
-    let after = messages.last().map(|message| message.ts).filter(|_| more);
+    let root = page.id;
+    let last = page.messages.last().filter(|_| page.more);
+    let after = last.map(|message| message.ts);
     pane.root = root.clone();
     pane.room.holes = after.is_some();
     pane.room.timeline.older = HistoryEdge::End;
-    for message in messages {
+    for message in page.messages {
         pane.room.timeline.insert(message);
     }
+    let events = page.timeline.unwrap_or_default();
+    pane.room.timeline.add_page_events(events);
     if let Some(room) = pane.room.to_room_ref().filter(|_| after.is_some()) {
         let _ = request_page(state, room, root, after);
     }

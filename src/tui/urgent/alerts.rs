@@ -8,10 +8,12 @@ use chat_protocol::requests::{ACKNOWLEDGED, URGENT_SIGN};
 use chat_protocol::requests::{Paginated, Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::{MessageId, request};
 
+use crate::admin;
 use crate::model::event::{OutboxChange, OutboxContent};
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
 use crate::reading::attention;
+use crate::threads::page_timeline;
 use crate::writing::outbox;
 
 /// The client keeps this many resolved messages, the newest, and all others.
@@ -69,12 +71,13 @@ pub fn apply(state: &mut State, messages: Vec<UrgentMessage>) {
             && urgent.alert != Some(UrgentAlert::Show)
             && state.is_awaited_by(&urgent)
             && known.is_none_or(|known| {
-                (known.round < urgent.round && leads()) || known.alert == Some(UrgentAlert::None)
+                (known.round < urgent.round && leads()) || has_begun_again(state, known, &urgent)
             })
         {
             let title = format!("Urgent: {}", origin(state, &urgent));
             alert = Some((title, urgent.summary().to_owned()));
         }
+        page_timeline::page_changed(state, &urgent.id);
         let all = &mut state.attention.urgent;
         all.retain(|known| known.id != urgent.id);
         all.insert(
@@ -84,9 +87,15 @@ pub fn apply(state: &mut State, messages: Vec<UrgentMessage>) {
     }
     forget_oldest_resolved(&mut state.attention.urgent);
     state.attention.have_pages_changed = true;
+    admin::pages::mark_stale(state);
     if let Some((title, words)) = alert {
         attention::alert(state, &title, &words);
     }
+}
+
+/// Returns whether a page is new for the user, as after a snooze. If the client has missed the snooze, only the round tells.
+fn has_begun_again(state: &State, known: &UrgentMessage, page: &UrgentMessage) -> bool {
+    known.alert_for(|uid| state.is_me(uid)) == UrgentAlert::None || page.round < known.round
 }
 
 fn forget_oldest_resolved(all: &mut Vec<UrgentMessage>) {
@@ -116,25 +125,46 @@ pub fn shown_page(state: &State) -> Option<&UrgentMessage> {
         .next()
 }
 
+/// Returns whether the user may acknowledge a page that does not ring for them: it has not escalated to them yet, or it
+/// is snoozed or paused.
+pub fn is_offered(page: &UrgentMessage) -> bool {
+    page.may_acknowledge == Some(true) || (page.rings_at.is_some() && page.may_snooze == Some(true))
+}
+
 /// Acknowledges this message, or else the one that is shown above the room.
 pub fn acknowledge(state: &mut State, id: Option<MessageId>) -> Outcome {
-    acknowledge_among(state, id, 0)
+    acknowledge_among(state, id, 1)
 }
 
 pub fn acknowledge_all(state: &mut State, ids: Vec<MessageId>) -> Outcome {
-    let others = ids.len().saturating_sub(1);
+    let count = ids.len();
     for id in ids {
-        acknowledge_among(state, Some(id), others)?;
+        acknowledge_among(state, Some(id), count)?;
     }
     Ok(())
 }
 
-/// `others` is the number of further pages that the same command acknowledges.
-fn acknowledge_among(state: &mut State, id: Option<MessageId>, others: usize) -> Outcome {
+pub fn why_none_waits(state: &State) -> String {
+    match state.me {
+        None => "no server has answered yet; select the page to acknowledge it".to_owned(),
+        Some(_) => "no page waits for you".to_owned(),
+    }
+}
+
+/// Returns the words by which a confirmation names `count` pages, one of which has this name.
+pub(super) fn name_among(name: &str, count: usize) -> String {
+    match count {
+        1 => name.to_owned(),
+        count => format!("{count} pages, such as {name}"),
+    }
+}
+
+/// `count` is the number of pages that the same command acknowledges.
+fn acknowledge_among(state: &mut State, id: Option<MessageId>, count: usize) -> Outcome {
     let waiting = match &id {
         Some(id) => state
             .urgent_message(id)
-            .filter(|urgent| state.is_awaited_by(urgent) || urgent.may_acknowledge == Some(true)),
+            .filter(|urgent| state.is_awaited_by(urgent) || is_offered(urgent)),
         None => shown_page(state),
     };
     // Without a server, a page that the offline copy does not list is known only by its sign.
@@ -154,15 +184,9 @@ fn acknowledge_among(state: &mut State, id: Option<MessageId>, others: usize) ->
             (message.room.clone(), message.id.clone(), name)
         }
         (.., Some(_)) => return Err("this message does not wait for you".to_owned()),
-        (.., None) if state.me.is_none() => {
-            return Err("no server has answered yet; select the page to acknowledge it".to_owned());
-        }
-        (.., None) => return Err("no page waits for you".to_owned()),
+        (.., None) => return Err(why_none_waits(state)),
     };
-    let named = match others {
-        0 => name,
-        others => format!("{} pages, such as {name}", others + 1),
-    };
+    let named = name_among(&name, count);
     if !state.has_node() {
         acknowledge_later(state, room, id, &named);
         return Ok(());

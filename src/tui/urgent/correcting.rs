@@ -29,12 +29,12 @@ pub fn offer(state: &mut State, id: &MessageId, text: &str) {
     added.retain(|name| !before.contains(name));
     if !added.is_empty() {
         let added = added.join(", @");
-        state.add_note(&room, format!("an edit pages nobody. To page @{added} with the corrected text, and stop the first page, type /urgent"));
+        state.add_note(&room, format!("an edit pages nobody. To page @{added} with the corrected text, and stop the first page, type /page"));
         state.attention.corrected = Some(id.clone());
     }
 }
 
-/// Handles `/urgent` without a text.
+/// Handles `/page` without a text.
 pub fn page_again(state: &mut State) -> Outcome {
     let corrected = state
         .attention
@@ -43,7 +43,7 @@ pub fn page_again(state: &mut State) -> Outcome {
         .and_then(|id| state.room()?.timeline.message(id));
     let message = corrected
         .filter(|message| !message.deleted)
-        .ok_or("what is urgent? /urgent @NAME TEXT")?
+        .ok_or("what is urgent? /page @NAME TEXT")?
         .clone();
     let text = unsent::pending_text(state, &message.id)
         .map(str::to_owned)

@@ -2,4 +2,5 @@
 
 pub(super) mod alerts;
 pub(super) mod correcting;
+pub(super) mod deferring;
 pub(super) mod sending;

@@ -12,6 +12,7 @@ use crate::input::keys::{Action, ListAction};
 use crate::layout;
 use crate::model::panel::ThreadList;
 use crate::model::state::State;
+use crate::model::unsent;
 use crate::text::sanitize::{pad, truncate, width};
 use crate::urgent::alerts;
 
@@ -28,7 +29,7 @@ pub fn draw_urgent(state: &State, area: Rect, buffer: &mut Buffer) {
     let key = key_of(state, Action::AcknowledgeShown).unwrap_or_else(|| "/ack".to_owned());
     let hint = match waiting.count() {
         0 => format!(" {key} acknowledges "),
-        more => format!(" {key} · {more} more: /ack all "),
+        more => format!(" {key} · {more} more: /pages "),
     };
     let cells = usize::from(area.width).saturating_sub(width(&hint));
     let name = format!(" URGENT {}", urgent.name());
@@ -147,6 +148,7 @@ fn thread_rows(
         (true, 0) => String::new(),
         (true, unread) => format!(" {unread} new ·"),
     };
+    let new = unsent::pending_labels(state, &thread.id).concat() + &new;
     let replies = if thread.replies == 1 {
         "reply"
     } else {
@@ -169,7 +171,7 @@ fn thread_rows(
     let text = if thread.text.is_empty() {
         "message deleted"
     } else {
-        &thread.text
+        unsent::pending_text(state, &thread.id).unwrap_or(&thread.text)
     };
     let newest = thread
         .newest_reply

@@ -119,7 +119,7 @@ async fn a_conversation_of_three_reaches_the_others_under_their_names() {
     let mut ivo = Terminal::start(&homes[0], "ivo", &at, SCREEN);
     ivo.wait_for_text("○ lena");
     let mut ann = Terminal::start(&homes[1], "ann", &at, SCREEN);
-    ivo.wait_for_text("ann came online");
+    ivo.wait_for_text("ann joined");
     ann.wait_for_text("● ivo");
     ann.say("/password");
     ann.wait_for_text("new password");

@@ -1,5 +1,6 @@
 //! The state of `/admin`: one of the node's lists, and the screens that the user has opened from it.
 
+use chat_protocol::MessageId;
 use chat_protocol::admin::{
     ChangeReport, Credential, FieldKind, Form, FormField, FormValue, FormValues, ListName,
     Question, Row, RowDetails, Table,
@@ -9,7 +10,7 @@ use chat_protocol::typed_line::words_of;
 use crate::input::composer::Composer;
 use crate::model::live_list::Freshness;
 
-pub(crate) const TABS: [(ListName, &str); 9] = [
+pub(crate) const TABS: [(ListName, &str); 10] = [
     (ListName::People, "People"),
     (ListName::Invitations, "Invitations"),
     (ListName::Rooms, "Rooms"),
@@ -19,6 +20,7 @@ pub(crate) const TABS: [(ListName, &str); 9] = [
     (ListName::Settings, "Team"),
     (ListName::Status, "Status"),
     (ListName::Shifts, "On call"),
+    (ListName::Pages, "Pages"),
 ];
 
 #[derive(Clone, Debug)]
@@ -77,6 +79,8 @@ pub(crate) enum Entry<'a> {
     Submit,
     Confirm(&'a Question),
     Copy(&'a Credential),
+    /// Opens the thread of this message.
+    Thread(&'a MessageId),
     Back(&'static str),
 }
 
@@ -105,9 +109,11 @@ impl AdminPanel {
                 entries.extend((!self.table.filters.is_empty()).then_some(Entry::Filters));
                 entries.extend(self.table.rows.iter().map(Entry::Row));
             }
-            Some(Content::Details(item)) => entries.extend(
-                std::iter::once(Entry::Back("Back")).chain(item.actions.iter().map(Entry::Form)),
-            ),
+            Some(Content::Details(item)) => {
+                entries.push(Entry::Back("Back"));
+                entries.extend(item.actions.iter().map(Entry::Form));
+                entries.extend(item.thread.as_ref().map(Entry::Thread));
+            }
             Some(Content::Form(Form { fields, .. }, inputs) | Content::Filters(fields, inputs)) => {
                 entries.extend(
                     fields

@@ -51,6 +51,7 @@ pub(crate) enum Topic {
     Members,
     Membership,
     Threads,
+    PageTimeline,
     Pins,
     Muting,
     FollowUp,

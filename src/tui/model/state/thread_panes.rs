@@ -24,6 +24,8 @@ pub(crate) struct ThreadPane {
     pub first_new: Option<MessageId>,
     /// The messages are outdated or from the offline copy, and the client requests the thread from this time on.
     pub reload_at: Option<Ts>,
+    /// One of the thread's pages has changed, and the client requests their timelines from this time on.
+    pub reload_timeline_at: Option<Ts>,
 }
 
 impl State {

@@ -1,7 +1,8 @@
-//! Notices among the messages: users who joined and left, and notes from the client itself.
+//! Notices among the messages: users who joined and left, notes from the client itself, and the timelines of pages.
 
 use std::time::Duration;
 
+use chat_protocol::requests::PageEvent;
 use chat_protocol::{Origin, Ts};
 
 use super::{HistoryEdge, Item, ItemPosition, Note, Timeline};
@@ -73,7 +74,7 @@ impl Timeline {
             Item::Presence { came, .. } if place.ts.is_within_last(BRIEF_VISIT, now) => {
                 came.contains(&name.to_owned()).then_some((place, came))
             }
-            Item::Presence { .. } | Item::Post(_) | Item::Note(_) => None,
+            Item::Presence { .. } | Item::Post(_) | Item::Note(_) | Item::PageEvent(_) => None,
         }) else {
             return false;
         };
@@ -98,6 +99,34 @@ impl Timeline {
     pub(crate) fn remove_note(&mut self, text: &str) {
         self.items
             .retain(|_, item| !matches!(item, Item::Note(note) if note.text == text));
+    }
+
+    /// Adds rows of the timelines of loaded pages, each at its time.
+    pub(crate) fn add_page_events(&mut self, events: Vec<PageEvent>) {
+        // This origin sorts after those of messages, and before that of the other notices.
+        let origin = Origin::parse("}").expect("a printable character is an origin");
+        for event in events {
+            let Some(page) = self.position(&event.page) else {
+                continue;
+            };
+            let mut place = ItemPosition {
+                // The clock of another node may be behind.
+                ts: event.at.max(page.ts),
+                origin: origin.clone(),
+                tie: 0,
+            };
+            // A row that has arrived before keeps its place.
+            let item = Item::PageEvent(event);
+            while self.items.get(&place).is_some_and(|other| *other != item) {
+                place.tie += 1;
+            }
+            self.items.insert(place, item);
+        }
+    }
+
+    pub(crate) fn remove_page_events(&mut self) {
+        self.items
+            .retain(|_, item| !matches!(item, Item::PageEvent(_)));
     }
 
     /// Returns a position after all messages and notices.

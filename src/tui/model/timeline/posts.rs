@@ -116,7 +116,7 @@ impl Item {
                     && post.message.from == message.from
                     && message.ts.since(post.message.ts) < SAME_AUTHOR
             }
-            Item::Presence { .. } | Item::Note(_) => false,
+            Item::Presence { .. } | Item::Note(_) | Item::PageEvent(_) => false,
         }
     }
 }

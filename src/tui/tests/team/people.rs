@@ -14,7 +14,7 @@ fn the_list_of_people_has_the_members_who_are_offline() {
     alice.does_not_see("went offline");
 
     alice.hear(json!({"type": "user_join", "room": "lobby", "user": user("dora"), "total": 2}));
-    alice.sees("dora came online");
+    alice.sees("dora joined");
 }
 
 #[test]

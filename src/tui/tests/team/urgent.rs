@@ -246,11 +246,10 @@ fn resolve_takes_the_users_page_with_its_words_and_names_it() {
 }
 
 #[test]
-fn an_acknowledged_page_is_listed_until_it_is_resolved() {
+fn an_acknowledged_page_stays_acknowledged_until_it_is_resolved() {
     let mut alice = with_oncall_group(vec![outage()]).holding(&["urgent"]);
     alice.hear(urgent("acknowledged", 0));
-    alice.submit("/pages");
-    alice.sees("acknowledged by alice: @oncall the shop is down");
+    alice.sees("urgent · acknowledged by alice");
     alice.submit("/resolve");
     let mut resolved = urgent("acknowledged", 0);
     resolved["messages"][0]["state"] = json!("resolved");
