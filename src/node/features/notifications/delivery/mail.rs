@@ -18,14 +18,17 @@ use lettre::transport::smtp::extension::ClientId;
 use lettre::transport::smtp::{self, SmtpTransport};
 use lettre::{Address, Message, Transport};
 use percent_encoding::percent_decode_str;
-use url::Url;
+use url::{Host, Url};
 
 use super::{Failure, FailureKind, Sending};
-use crate::features::notifications::content::Content;
+use crate::features::notifications::content::{Content, Excerpt};
 use crate::features::notifications::options::MailOptions;
 
 /// Maximum messages that one mail lists. It counts the others.
 const LISTED_MAX: usize = 50;
+
+/// Maximum characters of a page's text in a subject.
+const SUBJECT_TEXT_CHARS_MAX: usize = 60;
 
 /// Maximum bytes of an address, by RFC 5321.
 const ADDRESS_BYTES_MAX: usize = 254;
@@ -180,13 +183,27 @@ impl MailServer {
 /// write to the mail server's own users, or have it connect to an address of their choice.
 pub fn check_mail_address(text: &str) -> Result<String, Refusal> {
     let address = text.trim().parse::<Address>().ok().filter(|address| {
-        let ending = address.domain().rsplit_once('.').unwrap_or_default().1;
-        ending.starts_with(char::is_alphabetic) && !address.user().contains(['"', '%', '!'])
+        let sent = with_ascii_domain(address);
+        let ending = sent.domain().rsplit_once('.').unwrap_or_default().1;
+        ending.starts_with(|first: char| first.is_ascii_alphabetic())
+            && !sent.user().contains(['"', '%', '!'])
+            && sent.to_string().len() <= ADDRESS_BYTES_MAX
     });
     let address = address.filter(|_| text.len() <= ADDRESS_BYTES_MAX);
     let address =
         address.ok_or_else(|| Refusal::field("to", "is not an address like ann@example.org"));
     Ok(address?.to_string())
+}
+
+/// Spells a domain such as `bücher.example` as `xn--bcher-kva.example` (IDNA), because many servers take only ASCII.
+fn with_ascii_domain(address: &Address) -> Address {
+    let encoded = match Host::parse(address.domain()) {
+        Ok(Host::Domain(domain)) if !address.domain().is_ascii() => {
+            Address::new(address.user(), domain).ok()
+        }
+        Ok(_) | Err(_) => None,
+    };
+    encoded.unwrap_or_else(|| address.clone())
 }
 
 /// Connects and signs in, but sends nothing. An error comes with whether trying again is of no use.
@@ -229,7 +246,7 @@ async fn in_thread<T: Send + 'static>(
     talk: impl FnOnce(&MailServer, String) -> T + Send + 'static,
 ) -> Result<T, BoxError> {
     let server = options.server.clone();
-    let domain = options.from.email.domain().to_owned();
+    let domain = with_ascii_domain(&options.from.email).domain().to_owned();
     let (done, result) = tokio::sync::oneshot::channel();
     std::thread::Builder::new().spawn(move || drop(done.send(talk(&server, domain))))?;
     Ok(result.await?)
@@ -255,7 +272,10 @@ pub async fn send(
     let Err((error, refuses_chat)) = sent.map_err(Failure::unsendable)? else {
         return Ok("the mail server has taken it".to_owned());
     };
-    let detail = options.server.explain(&error).replace(to, "…");
+    let mut detail = options.server.explain(&error).replace(to, "…");
+    if let Ok(address) = to.parse() {
+        detail = detail.replace(&with_ascii_domain(&address).to_string(), "…");
+    }
     let Some(code) = error.status().map(u16::from) else {
         return Err(Failure::unreachable(detail));
     };
@@ -287,6 +307,7 @@ fn compose(
     shown: Shown<'_>,
 ) -> Result<Message, BoxError> {
     let (subject, text) = subject_and_text(content, shown);
+    let from = Mailbox::new(from.name.clone(), with_ascii_domain(&from.email));
     // Each attempt of each node has the same id for the same messages, so mail programs show one of them.
     let about = match content {
         Content::Messages(all) => {
@@ -308,8 +329,8 @@ fn compose(
     // It keeps absence notices from answering (RFC 3834).
     let automatic = HeaderName::new_from_ascii_str("Auto-Submitted");
     let mail = Message::builder()
-        .from(from.clone())
-        .to(Mailbox::new(None, to.parse()?))
+        .from(from)
+        .to(Mailbox::new(None, with_ascii_domain(&to.parse()?)))
         .subject(subject)
         .message_id(Some(id))
         .raw_header(HeaderValue::new(automatic, "auto-generated".to_owned()))
@@ -381,17 +402,88 @@ fn subject_and_text(content: &Content, shown: Shown<'_>) -> (String, String) {
     parts.extend(ack_link);
     parts.push("To stop these mails, type /notify in the chat.\n".to_owned());
     let subject = match all.len() {
-        1 if content.is_urgent() => "A page in the chat".to_owned(),
-        count if content.is_urgent() => format!("{count} pages in the chat"),
+        _ if content.is_urgent() => subject_of_pages(all, shown.allowed),
         1 => "An unread message in the chat".to_owned(),
         count => format!("{count} unread messages in the chat"),
     };
     (subject, parts.join("\n\n"))
 }
 
+/// Mail programs fold mails with one subject into a conversation, where a new page is easy to miss. So the subject ends
+/// with a short hash of the pages' ids. It has only as much of the newest page as the mail's text may have.
+fn subject_of_pages(pages: &[Excerpt], allowed: TargetText) -> String {
+    let mut subject = match pages.len() {
+        1 => "A page in the chat".to_owned(),
+        count => format!("{count} pages in the chat"),
+    };
+    let body = pages.last().and_then(|newest| newest.alert(allowed).body);
+    if let Some(line) = body.as_deref().and_then(|body| body.lines().next()) {
+        subject += ": ";
+        subject.extend(line.chars().take(SUBJECT_TEXT_CHARS_MAX));
+        subject.extend(line.chars().nth(SUBJECT_TEXT_CHARS_MAX).map(|_| '…'));
+    }
+    let ids = String::from_iter(pages.iter().map(|page| format!("{} ", page.id)));
+    format!(
+        "{subject} ({})",
+        &blake3::hash(ids.as_bytes()).to_hex()[..6]
+    )
+}
+
 #[cfg(test)]
 mod tests {
+    use chat_protocol::MessageId;
+
     use super::*;
+    use crate::features::notifications::content::tests::excerpt;
+
+    const PUBLIC_TEXTS: Shown<'_> = Shown {
+        allowed: TargetText::Open,
+        web_url: None,
+        ack_token: None,
+    };
+
+    fn subject(nonce: u8, room: &str, text: &str) -> String {
+        let page = Excerpt {
+            id: MessageId::parse(&format!("p3x9q8hd72nb.{nonce}")).unwrap(),
+            ..excerpt(room, text)
+        };
+        subject_and_text(&Content::Urgent(vec![page]), PUBLIC_TEXTS).0
+    }
+
+    #[test]
+    fn each_page_has_its_own_subject_and_keeps_it_when_it_repeats() {
+        for room in ["ops", "&leads"] {
+            assert_eq!(subject(1, room, "down"), subject(1, room, "down"));
+            assert_ne!(subject(1, room, "down"), subject(2, room, "down"));
+        }
+    }
+
+    #[test]
+    fn a_subject_has_the_first_line_of_a_page_only_if_the_text_may_have_it() {
+        let start = |room, text: &str| {
+            subject(1, room, text)
+                .rsplit_once(" (")
+                .unwrap()
+                .0
+                .to_owned()
+        };
+        assert_eq!(start("ops", "**down**\nagain"), "A page in the chat: down");
+        assert_eq!(start("&leads", "the merger is off"), "A page in the chat");
+        let longest = "ä".repeat(SUBJECT_TEXT_CHARS_MAX);
+        assert!(start("ops", &longest).ends_with(&longest));
+        assert!(start("ops", &format!("{longest}x")).ends_with(&format!("{longest}…")));
+    }
+
+    #[test]
+    fn a_mail_between_international_domains_is_all_ascii() {
+        let to = check_mail_address("ann@Bücher.example").unwrap();
+        let from = "Chat <chat@пример.рф>".parse().unwrap();
+        let mail = compose(&from, &to, &Content::MailTest, PUBLIC_TEXTS).unwrap();
+        let envelope = mail.envelope();
+        assert_eq!(envelope.to()[0].to_string(), "ann@xn--bcher-kva.example");
+        assert_eq!(envelope.from().unwrap().domain(), "xn--e1afmkfd.xn--p1ai");
+        assert!(mail.formatted().is_ascii());
+    }
 
     #[test]
     fn mail_to_another_machine_is_encrypted_unless_the_url_turns_that_off() {
@@ -427,6 +519,8 @@ mod tests {
             "root@localhost",
             "ann@[10.0.0.1]",
             "ann@10.0.0.1",
+            "ann@１０.０.０.１",
+            "root@ｌｏｃａｌｈｏｓｔ",
             "ann%inner@example.org",
             "ann@example.org, bob@example.org",
             "ann@example.org\r\nBcc: bob@example.org",
