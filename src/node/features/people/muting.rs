@@ -50,9 +50,13 @@ pub(super) async fn mute(
     let by = moderator(shared, actor, room.as_ref(), &uid)
         .ok_or_else(|| forbidden(format!("you cannot silence {name} here")))?;
     if minutes > 0 && shared.accounts.read(|accounts| accounts.is_app(&uid)) {
+        let pause = actor.advice(
+            format!("type `/pause {name} 2h`"),
+            format!("run `chat app pause {name} 2h`"),
+        );
         return Err(forbidden(format!(
-            "{name} is an app, and silencing it would throw its alerts away: silence the alerts in the monitor that sends them, \
-             or revoke the app to stop it for good"
+            "{name} is an app, and silencing it would throw its alerts away: to keep them from paging for a while, {pause}; \
+             to stop the app for good, revoke it"
         )));
     }
     let now = shared.now();
