@@ -40,7 +40,7 @@ use std::time::Duration;
 use chat_protocol::bridge::asks::AddressProof;
 use chat_protocol::bridge::asks::ErasedUsers;
 use chat_protocol::bridge::asks::{
-    Acknowledged, Ask, SSH_KEY, SignOn, SignOnAnswer, SshKey, SshKeyAnswer,
+    Ask, ButtonAnswer, CalendarText, SSH_KEY, SignOn, SignOnAnswer, SshKey, SshKeyAnswer,
 };
 use chat_protocol::bridge::handshake::Exposure;
 use chat_protocol::bridge::ssh_session::KeyFingerprint;
@@ -152,14 +152,30 @@ impl Gateway {
     ///
     /// # Errors
     /// The node's refusal, or `unavailable`.
-    pub async fn acknowledge(&self, token: String) -> Result<Acknowledged, Refusal> {
+    pub async fn acknowledge(&self, token: String) -> Result<ButtonAnswer, Refusal> {
         let token = Hidden(token);
-        Acknowledged::decode(
-            &self
-                .switchboard
-                .ask_node(Ask::Acknowledge { token })
-                .await?,
-        )
+        let answer = self.switchboard.ask_node(Ask::Acknowledge { token });
+        ButtonAnswer::decode(&answer.await?)
+    }
+
+    /// Like [`Gateway::acknowledge`], but the pages ring again later.
+    ///
+    /// # Errors
+    /// The node's refusal, or `unavailable`.
+    pub async fn snooze(&self, token: String) -> Result<ButtonAnswer, Refusal> {
+        let token = Hidden(token);
+        let answer = self.switchboard.ask_node(Ask::Snooze { token });
+        ButtonAnswer::decode(&answer.await?)
+    }
+
+    /// Has a node check the token of a calendar link, and returns its person's shifts as iCalendar.
+    ///
+    /// # Errors
+    /// The node's refusal, or `unavailable`, also while the linked node is too old.
+    pub async fn calendar(&self, token: String) -> Result<String, Refusal> {
+        let token = Hidden(token);
+        let answer = self.switchboard.ask_node(Ask::Calendar { token });
+        Ok(CalendarText::decode(&answer.await?)?.ics)
     }
 
     /// Returns the erased users, unless their digest is `known`. Returns `None` if no linked node can tell.

@@ -1,4 +1,4 @@
-//! `POST /ack`: the request of a notification's Acknowledge button. The body is the token, because proxies log addresses.
+//! `POST /ack` and `POST /snooze`: the requests of a notification's buttons. The body is the token, because proxies log addresses.
 
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
@@ -8,6 +8,7 @@ use axum::extract::State;
 use axum::http::{HeaderMap, Response};
 use axum::response::IntoResponse;
 use chat_common::lock::lock;
+use chat_protocol::bridge::asks::ButtonAnswer;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::paging::AckToken;
 use chat_protocol::{ErrorCode, Refusal, Ts};
@@ -28,24 +29,34 @@ pub struct WrongTokenLimit {
     counted: Mutex<(Instant, u32)>,
 }
 
-pub async fn receive(
+pub async fn acknowledge(
     State(app): State<Arc<App>>,
     headers: HeaderMap,
     body: Body,
 ) -> Response<Body> {
-    let acknowledged = async {
-        let token = body::read(AckToken::BYTES_MAX, &headers, body, app.tuning.body).await?;
+    press(&app, &headers, body, |token| app.gateway.acknowledge(token)).await
+}
+
+pub async fn snooze(State(app): State<Arc<App>>, headers: HeaderMap, body: Body) -> Response<Body> {
+    press(&app, &headers, body, |token| app.gateway.snooze(token)).await
+}
+
+async fn press<Answering: Future<Output = Result<ButtonAnswer, Refusal>>>(
+    app: &App,
+    headers: &HeaderMap,
+    body: Body,
+    ask_node: impl FnOnce(String) -> Answering,
+) -> Response<Body> {
+    let answered = async {
+        let token = body::read(AckToken::BYTES_MAX, headers, body, app.tuning.body).await?;
         let token = token.trim();
         let now = Ts(jiff::Timestamp::now().as_microsecond());
         if let Some(limit) = &app.wrong_ack_tokens {
             limit.admit(token, now, Instant::now())?;
         }
-        let answer = app.gateway.acknowledge(token.to_owned()).await?;
-        Ok(answer.text.into_response())
+        Ok(ask_node(token.to_owned()).await?.text.into_response())
     };
-    acknowledged
-        .await
-        .unwrap_or_else(HttpError::into_text_response)
+    answered.await.unwrap_or_else(HttpError::into_text_response)
 }
 
 impl WrongTokenLimit {

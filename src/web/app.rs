@@ -8,6 +8,7 @@ use chat_common::listen::Counts;
 use chat_gateway::Gateway;
 use chat_gateway::nodes::Nodes;
 use chat_protocol::ErrorCode;
+use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 
@@ -42,6 +43,7 @@ pub struct App {
     pub tls: Option<Tls>,
     pub file_keys: Option<FileKeys>,
     pub wrong_ack_tokens: Option<WrongTokenLimit>,
+    pub calendar_turns: Arc<Semaphore>,
     pub signon: Option<SignOn>,
     pub slack_api: Option<SlackApi>,
     pub ssh_host_key: Option<String>,
@@ -90,6 +92,7 @@ impl App {
             tls,
             file_keys: None,
             wrong_ack_tokens: None,
+            calendar_turns: Arc::new(Semaphore::new(super::calendar::ASKS_MAX)),
             signon: None,
             slack_api: None,
             ssh_host_key: options.ssh_host_key.clone(),

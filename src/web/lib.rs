@@ -22,6 +22,7 @@ mod app_session;
 mod assets;
 mod base_path;
 mod body;
+mod calendar;
 pub mod config;
 mod files;
 mod health;

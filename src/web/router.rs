@@ -20,7 +20,8 @@ use super::http_error::{HttpError, json_response};
 use super::location_header::location;
 use super::trusted_proxies::Caller;
 use super::{
-    ack, addresses, assets, files, health, hooks, metrics, poll, send, signon, slack_api, ws,
+    ack, addresses, assets, calendar, files, health, hooks, metrics, poll, send, signon, slack_api,
+    ws,
 };
 
 /// The web app may load only its own files, and no web page may show it in a frame.
@@ -67,7 +68,9 @@ pub fn router(app: Arc<App>) -> Router {
         .route("/hooks/{token}", post(hooks::receive))
         .route("/hook/{token}/alive", heartbeat())
         .route("/hooks/{token}/alive", heartbeat())
-        .route("/ack", post(ack::receive))
+        .route("/ack", post(ack::acknowledge))
+        .route("/snooze", post(ack::snooze))
+        .route("/calendar/{file}", get(calendar::serve))
         .route("/files/{*path}", any(files::handle))
         .route("/bridge", get(addresses::describe))
         .route("/health", get(health::health))
@@ -247,6 +250,7 @@ fn loggable_path(path: &str) -> &str {
     match path {
         _ if path.contains("/hook/") || path.contains("/hooks/") => "/hook/…",
         _ if path.contains("/api/") => "/api/…",
+        _ if path.contains("/calendar/") => "/calendar/…",
         // A file's name is a part of its message.
         _ if path.contains("/files/") => "/files/…",
         _ => path,

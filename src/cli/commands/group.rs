@@ -1,11 +1,14 @@
 //! `chat group`.
 
+use chat_protocol::accounts::UserRef;
 use chat_protocol::admin::{Action, ListName};
+use chat_protocol::request;
 use clap::{Args, Subcommand};
 
 use super::Filter;
+use crate::cli::connection::asking::{Ask, refused};
 use crate::cli::connection::context::Context;
-use crate::cli::process::exit_error::ExitError;
+use crate::cli::process::exit_error::{ExitError, failure, print_output};
 
 const EXAMPLES: &str = "Examples:
   chat group list
@@ -18,7 +21,9 @@ const EXAMPLES: &str = "Examples:
   chat group rotate oncall --hours 'mon-fri 08:00-16:00' --otherwise nights
   chat group cover oncall carol --until 'tomorrow 18:00'
   chat group uncover oncall 1
-  chat group shifts oncall";
+  chat group shifts oncall
+  chat group shifts --ics > shifts.ics
+  chat group calendar";
 
 /// List and change groups such as @oncall, and their on-call rotations
 #[derive(Debug, Args)]
@@ -126,6 +131,18 @@ enum Verb {
         /// Begin at this time, in the rotation's time zone
         #[arg(long, value_name = "TIME")]
         at: Option<String>,
+        /// Print your shifts of all rotations as an iCalendar file
+        #[arg(long, conflicts_with_all = ["name", "at", "json"])]
+        ics: bool,
+        /// With --ics: print this person's shifts
+        #[arg(long, value_name = "NAME", requires = "ics")]
+        person: Option<String>,
+    },
+    /// Print the secret URL by which a calendar program subscribes to your shifts
+    Calendar {
+        /// Create a new URL, and revoke the old one
+        #[arg(long)]
+        replace: bool,
     },
 }
 
@@ -183,7 +200,11 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
             zone: zone.unwrap_or_default(),
         },
         Verb::Uncover { name, number } => Action::Uncover { name, number },
-        Verb::Shifts { name, at } => {
+        Verb::Calendar { replace } => Action::CalendarLink { replace },
+        Verb::Shifts {
+            ics: true, person, ..
+        } => return print_calendar(context, person).await,
+        Verb::Shifts { name, at, .. } => {
             let at = at.map(|time| time.replace(' ', "_"));
             return context
                 .list(
@@ -194,4 +215,22 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
         }
     };
     context.change(action).await
+}
+
+async fn print_calendar(context: &Context, person: Option<String>) -> Result<(), ExitError> {
+    let user = person.as_deref().map(UserRef::parse).transpose();
+    let user = user.map_err(|refusal| failure(refusal.message))?;
+    let mut node = context.connect().await?;
+    let calendar = node
+        .ask(request::Calendar { user })
+        .await?
+        .map_err(refused)?;
+    // A server must not control the terminal, but the format requires its line ends.
+    let is_harmless = |character: char| !character.is_control() || "\r\n".contains(character);
+    print_output(
+        &calendar
+            .ics
+            .replace(|character| !is_harmless(character), ""),
+    )
+    .map(drop)
 }

@@ -161,6 +161,7 @@ fn is_unlimited(change: &Change) -> bool {
                 ..
             }
             | Change::App { token: None, .. }
+            | Change::CalendarLink { salt: None, .. }
             | Change::PasswordUndone { .. }
             | Change::DeviceSignedOut { .. }
             | Change::OtherDevicesSignedOut { .. }

@@ -5,7 +5,9 @@ use chat_protocol::admin::{
 };
 use chat_protocol::{ErrorCode, Refusal, UserName, request};
 
-use crate::features::paging::{expectations, page_actions, page_list, pausing, rotations, shifts};
+use crate::features::paging::{
+    calendar_link, expectations, page_actions, page_list, pausing, rotations, shifts,
+};
 use crate::features::{apps, audit, groups, people, retention, rooms, sign_in, status, team};
 use crate::handler::admin::{
     Admin, Attempt, Outcome, Query, ShownForm, Stop, describe_forms, invalid, parse_room,
@@ -57,6 +59,7 @@ impl Admin<'_> {
             Action::Cover { .. } | Action::Uncover { .. } => {
                 self.actor.require_password("cover a shift")?
             }
+            Action::CalendarLink { .. } => self.actor.require_password("have a calendar link")?,
             Action::PauseApp { .. } => self.actor.require_password("pause an app")?,
             // Each checks the page.
             Action::AcknowledgePage { .. }
@@ -122,6 +125,7 @@ fn is_for_people_on_call(action: &Action) -> bool {
         action,
         Action::Cover { .. }
             | Action::Uncover { .. }
+            | Action::CalendarLink { .. }
             | Action::AcknowledgePage { .. }
             | Action::SnoozePage { .. }
             | Action::HandOverPage { .. }
@@ -165,6 +169,7 @@ async fn run(attempt: &Attempt<'_>, action: Action) -> Outcome {
         Action::StopRotation { name } => rotations::stop(attempt, &name).await,
         Action::Cover { name, person, from, until, zone } => rotations::covers::add(attempt, &name, &person, &from, &until, &zone).await,
         Action::Uncover { name, number } => rotations::covers::remove(attempt, &name, &number).await,
+        Action::CalendarLink { replace } => calendar_link::show(attempt, replace).await,
 
         Action::AcknowledgePage { id } => page_actions::acknowledge(attempt, &id).await,
         Action::SnoozePage { id, until } => page_actions::snooze(attempt, &id, &until).await,

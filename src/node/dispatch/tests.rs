@@ -1,6 +1,7 @@
 //! Tests that a user gets no data of a room if somebody takes the user out of it before the node has sent the answer.
 
 mod bookkeeping;
+mod calendars;
 mod forms;
 mod grown_chat;
 mod incidents;

@@ -56,6 +56,8 @@ pub enum Action {
         #[serde(default, skip_serializing_if = "String::is_empty")] zone: String,
     },
     Uncover { name: String, number: String },
+    /// Shows the user's own calendar link, and creates it if there is none.
+    CalendarLink { #[serde(default)] replace: bool },
 
     AcknowledgePage { id: String },
     SnoozePage { id: String, until: String },

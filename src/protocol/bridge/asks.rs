@@ -29,9 +29,11 @@ const REPORT: &str = "report";
 const ERASED: &str = "erased";
 const PROOF: &str = "proof";
 const ACKNOWLEDGE: &str = "acknowledge";
+const SNOOZE: &str = "snooze";
+const CALENDAR: &str = "calendar";
 
 /// The questions that this version answers.
-pub(crate) const ASKS: [&str; 7] = [
+pub(crate) const ASKS: [&str; 9] = [
     SIGN_ON,
     SSH_KEY,
     REPORT,
@@ -39,6 +41,8 @@ pub(crate) const ASKS: [&str; 7] = [
     SIGN_ON_EXTERNAL,
     PROOF,
     ACKNOWLEDGE,
+    SNOOZE,
+    CALENDAR,
 ];
 
 /// Maximum questions of one link that wait for their answers.
@@ -72,8 +76,16 @@ pub enum Ask {
     Proof {
         challenge: String,
     },
-    /// Somebody has pressed a notification's button. The answer is an [`Acknowledged`].
+    /// Somebody has pressed a notification's Acknowledge button. The answer is a [`ButtonAnswer`].
     Acknowledge {
+        token: Hidden,
+    },
+    /// The same for its second button. A field of `Acknowledge` would not do: version 0.7.0 would ignore it.
+    Snooze {
+        token: Hidden,
+    },
+    /// A calendar program has the token of a calendar link. The answer is a [`CalendarText`].
+    Calendar {
         token: Hidden,
     },
 }
@@ -106,9 +118,14 @@ pub struct AddressProof {
 }
 
 #[derive(Serialize, Deserialize)]
-pub struct Acknowledged {
+pub struct ButtonAnswer {
     /// A sentence for the person, which has nothing of any message.
     pub text: String,
+}
+
+#[derive(Serialize, Deserialize)]
+pub struct CalendarText {
+    pub ics: String,
 }
 
 /// A provider or a proxy has vouched for a person, who needs a token.
@@ -199,15 +216,20 @@ impl Ask {
             Ask::SshKey(_) => SSH_KEY,
             Ask::Proof { .. } => PROOF,
             Ask::Acknowledge { .. } => ACKNOWLEDGE,
+            Ask::Snooze { .. } => SNOOZE,
+            Ask::Calendar { .. } => CALENDAR,
             Ask::Report { .. } => REPORT,
             Ask::Erased { .. } => ERASED,
         }
     }
 
     /// Returns whether the question waits for a node that knows it, and moves the link there. Any stranger causes questions
-    /// about SSH keys, and the bridge can do without their answers.
+    /// about SSH keys and calendars, and the bridge can do without their answers.
     pub fn seeks_node(&self) -> bool {
-        matches!(self, Ask::SignOn(_) | Ask::Acknowledge { .. })
+        matches!(
+            self,
+            Ask::SignOn(_) | Ask::Acknowledge { .. } | Ask::Snooze { .. }
+        )
     }
 }
 
@@ -225,10 +247,18 @@ impl SshKeyAnswer {
     }
 }
 
-impl Acknowledged {
+impl CalendarText {
     /// # Errors
     /// The node's refusal, if it has answered with one.
-    pub fn decode(json: &str) -> Result<Acknowledged, Refusal> {
+    pub fn decode(json: &str) -> Result<CalendarText, Refusal> {
+        serde_json::from_str(json).map_err(|_| decode_refusal(json))
+    }
+}
+
+impl ButtonAnswer {
+    /// # Errors
+    /// The node's refusal, if it has answered with one.
+    pub fn decode(json: &str) -> Result<ButtonAnswer, Refusal> {
         serde_json::from_str(json).map_err(|_| decode_refusal(json))
     }
 }

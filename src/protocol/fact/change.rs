@@ -347,6 +347,12 @@ pub enum Change {
         app: Uid,
         expectation: Option<Expectation>,
     },
+    /// The secret of the member's calendar link follows from this salt and the cluster's secret. `None` revokes the link.
+    CalendarLink {
+        uid: Uid,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        salt: Option<String>,
+    },
     AppPaused(Box<Pause>),
     /// The message notifies these people again and again.
     Urgent {

@@ -413,6 +413,8 @@ frames! {
         next: Option<String>,
     },
     "unpageable" Unpageable { names: Vec<String> },
+    /// `ics` is the text of an iCalendar file.
+    "calendar" Calendar { ics: String },
     /// Answers `report_alerts`. `stored` is absent while further parts have to come.
     "reported" Reported {
         #[serde(skip_serializing_if = "Option::is_none", default)]

@@ -11,7 +11,7 @@ use crate::{Ts, account_text};
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct WayIn {
     pub id: String,
-    /// `password`, `second_factor`, `sign_on`, `invitation`, `code`, `app` or `target`; later versions may add others.
+    /// `password`, `second_factor`, `sign_on`, `invitation`, `code`, `app`, `target` or `calendar`; later versions may add others.
     pub kind: String,
     /// For people. Clients show this, so they need not know the kind.
     pub text: String,

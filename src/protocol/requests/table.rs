@@ -268,6 +268,8 @@ requests! {
         -> UrgentMessages => Person, NoShell, Plain, Page, NoRoom, Forward;
     /// Pages the person with this name for the same page. If they do not answer, it comes back to the user, and escalates.
     "hand_over" HandOver { id: MessageId, to: String } -> UrgentMessages => Person, NoShell, Plain, Page, NoRoom, Forward;
+    /// Asks for the on-call shifts of this person, or else of the user, as iCalendar.
+    "calendar" Calendar { user: Option<UserRef> } -> Calendar => Person, Shell, Plain, Other, NoRoom, Forward;
     /// Finds those of these people and groups that would page nobody in the room.
     "unpageable" Unpageable { room: RoomRef, names: Vec<String> }
         -> Unpageable => AppSends, NoShell, Plain, Other, Joined(room), Forward;

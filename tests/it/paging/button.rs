@@ -1,13 +1,13 @@
-//! A notification's Acknowledge button, from the push to the bridge's `POST /ack`.
+//! A notification's buttons, from the push to the bridge's `POST /ack` and `POST /snooze`.
 
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::paging::AckToken;
-use chat_protocol::time::DAY;
+use chat_protocol::time::{DAY, MINUTE, micros};
 use serde_json::{Value, json};
 
 use super::on_call_team::Team;
 use crate::support::people::accepted;
-use crate::support::web::get;
+use crate::support::web::{get, request};
 
 /// Returns a team in which ann has been paged about DiskFull, and the token of her notification.
 async fn paged_team() -> (Team, String) {
@@ -24,6 +24,11 @@ fn signed_again(team: &Team, token: &str, change: impl FnOnce(&mut AckToken)) ->
     let mut token = AckToken::verify(token, &key).unwrap();
     change(&mut token);
     token.sign(&key)
+}
+
+async fn snooze(team: &Team, token: &str) -> (u16, String) {
+    let answer = request(team.chat.port("web"), "POST /snooze", &[], token).await;
+    (answer.status, String::from_utf8(answer.body).unwrap())
 }
 
 async fn first_page(team: &mut Team) -> Value {
@@ -94,6 +99,7 @@ async fn an_altered_or_expired_token_and_one_of_another_person_change_nothing() 
     });
     for wrong in ["", &token[1..], &token.replace(&ann, &bo), &expired, &of_bo] {
         assert_eq!(team.press(wrong).await.0, 403, "{wrong}");
+        assert_eq!(snooze(&team, wrong).await.0, 403, "{wrong}");
     }
     assert_eq!(team.states().await, ["open"]);
 }
@@ -153,4 +159,46 @@ async fn a_page_that_this_node_lacks_is_not_reported_as_acknowledged() {
         token.pages = vec![token.mark_of(&unknown)]
     });
     assert_eq!(team.press(&token).await.0, 503);
+    assert_eq!(snooze(&team, &token).await.0, 503);
+}
+
+#[tokio::test]
+async fn the_second_button_snoozes_the_pages_of_its_notification_for_half_an_hour() {
+    let (mut team, _) = paged_team().await;
+    team.page_about("ShopDown").await;
+    let push = team.next_push("ann", "5").await;
+    let token = push.ack_token();
+    let buttons: Value = serde_json::from_str(&push.query("actions").unwrap()).unwrap();
+    assert_eq!(
+        buttons[1],
+        json!({"action": "http", "label": "30 min", "method": "POST", "url": "https://chat.example/snooze", "body": token})
+    );
+    team.page_about("CertExpiry").await;
+
+    let in_half_an_hour = || jiff::Timestamp::now().as_microsecond() + micros(30 * MINUTE);
+    let earliest = in_half_an_hour();
+    assert_eq!(
+        snooze(&team, &token).await,
+        (200, "You have snoozed 2 pages for 30 minutes.".to_owned())
+    );
+    assert_eq!(
+        team.states().await,
+        ["acknowledged", "acknowledged", "open"]
+    );
+    let rings_at = first_page(&mut team).await["rings_at"].as_i64().unwrap();
+    assert!((earliest..=in_half_an_hour()).contains(&rings_at));
+
+    assert_eq!(snooze(&team, &token).await.0, 200, "a second press");
+    assert_eq!(first_page(&mut team).await["rings_at"], rings_at);
+}
+
+#[tokio::test]
+async fn the_second_button_does_not_make_an_acknowledged_page_ring_again() {
+    let (mut team, token) = paged_team().await;
+    team.press(&token).await;
+    assert_eq!(
+        snooze(&team, &token).await.1,
+        "No page of this notification is open any more."
+    );
+    assert_eq!(first_page(&mut team).await["rings_at"], Value::Null);
 }

@@ -2,6 +2,7 @@
 
 mod alerts;
 mod button;
+pub mod calendar;
 mod device_tests;
 mod linked_rotations;
 mod monitors;

@@ -1736,7 +1736,7 @@ state?: ThreadState, } | { "type": "groups", groups: Array<Group>,
 /**
  * Names the banned people whom `set_group` has left out.
  */
-warning?: string, } | { "type": "uncalled", room: string, id: MessageId, words: Array<UncalledWord>, } | { "type": "urgent_messages", messages: Array<UrgentMessage>, next?: string, } | { "type": "unpageable", names: Array<string>, } | { "type": "reported", stored?: StoredReport, } | { "type": "open_alerts", messages: Array<AlertMessage>, } | { "type": "found", messages: Array<Message>, more: boolean, 
+warning?: string, } | { "type": "uncalled", room: string, id: MessageId, words: Array<UncalledWord>, } | { "type": "urgent_messages", messages: Array<UrgentMessage>, next?: string, } | { "type": "unpageable", names: Array<string>, } | { "type": "calendar", ics: string, } | { "type": "reported", stored?: StoredReport, } | { "type": "open_alerts", messages: Array<AlertMessage>, } | { "type": "found", messages: Array<Message>, more: boolean, 
 /**
  * False while the search index lacks a part of the log.
  */
@@ -2262,7 +2262,7 @@ export type VersionVector = Record<string, number>;
  */
 export type WayIn = { id: string, 
 /**
- * `password`, `second_factor`, `sign_on`, `invitation`, `code`, `app` or `target`; later versions may add others.
+ * `password`, `second_factor`, `sign_on`, `invitation`, `code`, `app`, `target` or `calendar`; later versions may add others.
  */
 kind: string, 
 /**
@@ -2350,6 +2350,7 @@ export type ClientFrame =
   | { "type": "acknowledge", id?: MessageId }
   | { "type": "snooze", id: MessageId, until: string, zone?: ClientZone }
   | { "type": "hand_over", id: MessageId, to: string }
+  | { "type": "calendar", user?: UserRef }
   | { "type": "unpageable", room: RoomRef, names: Array<string> }
   | { "type": "report_alerts", room: RoomRef, offset: number, length: number, json: string }
   | { "type": "open_alerts", room: RoomRef, group: AlertKey }
@@ -2439,6 +2440,7 @@ export type AnswerTypes = {
   bots: "bots";
   broadcast_reply: "done";
   browse_rooms: "rooms_page";
+  calendar: "calendar";
   conversation: "conversation";
   create: "room";
   delete: "ok";
@@ -2703,6 +2705,7 @@ export const FRAME_CHECKS = {
   uncalled: check.objectOf({ room: check.text, id: check.text, words: check.arrayOf(isUncalledWord), re: check.optional(isRe) }),
   urgent_messages: check.objectOf({ messages: check.arrayOf(isUrgentMessage), next: check.optional(check.text), re: check.optional(isRe) }),
   unpageable: check.objectOf({ names: check.arrayOf(check.text), re: check.optional(isRe) }),
+  calendar: check.objectOf({ ics: check.text, re: check.optional(isRe) }),
   reported: check.objectOf({ stored: check.optional(isStoredReport), re: check.optional(isRe) }),
   open_alerts: check.objectOf({ messages: check.arrayOf(isAlertMessage), re: check.optional(isRe) }),
   found: check.objectOf({ messages: check.arrayOf(isMessage), more: check.boolean, indexed: check.boolean, notes: check.optional(check.arrayOf(check.text)), re: check.optional(isRe) }),

@@ -47,6 +47,7 @@ pub(super) fn affects_nobody(change: &Change) -> bool {
             | Change::NotifySettings { .. }
             | Change::NotifyTarget { .. }
             | Change::TargetConfirmed { .. }
+            | Change::CalendarLink { .. }
             | Change::PushKey(_)
             | Change::SshKey { .. }
             | Change::Unpinned { .. }

@@ -14,6 +14,7 @@ use chat_protocol::fact::{Author, Change, Fact, Forward, PasswordHash, Rank, Tic
 use chat_protocol::time::days;
 use chat_protocol::{NameKey, RoomName, Ts, Uid, UserName};
 
+use super::calendar_links::CalendarLinks;
 use super::credentials::CredentialKind;
 use super::decide::{Decision, Decisions};
 use super::erasures::Erasures;
@@ -166,6 +167,7 @@ pub struct Accounts {
     pub(crate) erased: Erasures,
     pub(crate) sign_ons: SignOns,
     pub(super) ssh_keys: SshKeys,
+    pub(super) calendar_links: CalendarLinks,
     pub(super) settings: HashMap<Uid, PersonalSettings>,
     /// The oldest first.
     pub(super) push_keys: Vec<(PushKey, Made)>,

@@ -8,6 +8,7 @@ use chat_protocol::fact::{Change, Rank, TicketId, TicketPurpose};
 use chat_protocol::{Ts, Uid};
 
 use super::accounts::{Accounts, AppAccount};
+use super::calendar_links::calendar_ending;
 use super::tickets::Ticket;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -29,6 +30,7 @@ pub(crate) enum CredentialKind {
     ReadingApps,
     PrivateWebhooks,
     OpenWebhooks,
+    CalendarLink,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -73,6 +75,7 @@ const fn row(kind: CredentialKind) -> [Outcome; 8] {
         CredentialKind::ReadingApps =>       [Stays,    Stays,    Stays, Ends,   Pauses, Pauses, Ends,  Ends],
         CredentialKind::PrivateWebhooks =>   [Stays,    Stays,    Stays, Ends,   Pauses, Stays,  Ends,  Ends],
         CredentialKind::OpenWebhooks =>      [Stays,    Stays,    Stays, Ends,   Stays,  Stays,  Stays, Ends],
+        CredentialKind::CalendarLink =>      [Stays,    Stays,    Stays, Ends,   Ends,   Pauses, Ends,  Ends],
     }
 }
 
@@ -99,7 +102,8 @@ impl Occasion {
                 kind,
                 CredentialKind::Devices | CredentialKind::LinkByPassword
             ),
-            Occasion::SignOut | Occasion::Secure | Occasion::Ban | Occasion::Lapse => false,
+            Occasion::Ban => kind == CredentialKind::CalendarLink,
+            Occasion::SignOut | Occasion::Secure | Occasion::Lapse => false,
         };
         self.outcome(kind) == Ends && !is_implied
     }
@@ -161,6 +165,10 @@ impl Accounts {
             .any(|link| occasion.needs_change(kind_of(link.by_password)))
         {
             changes.extend(link_ending(uid));
+        }
+        if occasion.needs_change(CredentialKind::CalendarLink) && self.calendar_links.contains(uid)
+        {
+            changes.push(calendar_ending(uid));
         }
         // The secret takes the others with it, and this runs for every member.
         if occasion == Occasion::NewSecret {
@@ -269,6 +277,7 @@ mod tests {
             ("apps that read", CredentialKind::ReadingApps),
             ("webhooks of private rooms", CredentialKind::PrivateWebhooks),
             ("webhooks of public rooms", CredentialKind::OpenWebhooks),
+            ("the calendar link", CredentialKind::CalendarLink),
         ] {
             let cells = row(kind).map(|outcome| match outcome {
                 Stays => "stays",

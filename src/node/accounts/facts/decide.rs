@@ -43,6 +43,7 @@ pub enum Register {
     Muted(Uid, Option<RoomName>),
     Retention(Option<RoomName>),
     Forward(NameKey),
+    CalendarLink(Uid),
 }
 
 /// One of the changes that a fact contains, such as a user's new rank.
@@ -472,6 +473,7 @@ pub(super) fn register_of(change: &Change) -> Option<Register> {
         Change::Successor { uid, .. } => Some(Register::Successor(uid.clone())),
         Change::Retention { room, .. } => Some(Register::Retention(room.clone())),
         Change::Forward { name, .. } => Some(Register::Forward(name.key())),
+        Change::CalendarLink { uid, .. } => Some(Register::CalendarLink(uid.clone())),
         _ => None,
     }
 }
@@ -487,6 +489,7 @@ fn leniency(change: &Change) -> i64 {
         Change::App { token, .. } => i64::from(token.is_some()),
         Change::Muted { until, .. } => -until.0,
         Change::Forward { to, .. } => i64::from(to.is_some()),
+        Change::CalendarLink { salt, .. } => i64::from(salt.is_some()),
         // The longer time wins, because nothing brings deleted messages back.
         Change::Retention { days: 0, .. } => i64::MIN,
         Change::Retention { days, .. } => -i64::from(*days),

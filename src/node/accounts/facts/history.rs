@@ -23,6 +23,7 @@ pub(super) enum Subject {
     Settings(Uid),
     SignOns(Uid),
     SshKeys(Uid),
+    CalendarLink(Uid),
     SecondFactor(Uid),
     SecondFactorRequired,
     Secrets,
@@ -241,6 +242,7 @@ fn subject_of(change: &Change) -> Option<Subject> {
         | Change::UrgentReached { id, .. }
         | Change::UrgentUndelivered { id, .. } => Subject::Urgent(id.clone()),
         Change::SshKey { uid, .. } => Subject::SshKeys(uid.clone()),
+        Change::CalendarLink { uid, .. } => Subject::CalendarLink(uid.clone()),
         Change::PushKey(_) => Subject::PushKeys,
         Change::SignOn(SignedOn { uid, .. })
         | Change::SignOnUnlinked { uid }

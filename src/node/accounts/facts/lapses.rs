@@ -36,6 +36,8 @@ pub(crate) struct SignOnLimit {
 pub(crate) struct Removal {
     pub at: Ts,
     pub lifted_at: Option<Ts>,
+    /// False for a lapse, and for the removal at an end date.
+    pub is_ban: bool,
 }
 
 impl SignOnLimit {
@@ -148,11 +150,15 @@ pub(super) fn is_only_lapsed(uid: &Uid, all: &[Decision]) -> bool {
     removals_in_force(all).all(|removal| is_lapse(uid, removal))
 }
 
-/// Returns whether somebody has banned or erased the user. The removal at an end date repeats that date in its fact.
+/// Returns whether somebody has banned or erased the user.
 pub(super) fn has_ban(uid: &Uid, all: &[Decision]) -> bool {
+    removals_in_force(all).any(|removal| is_ban(uid, removal))
+}
+
+/// The removal at an end date repeats that date in its fact.
+fn is_ban(uid: &Uid, removal: &Decision) -> bool {
     let is_status = |change: &Change| matches!(change, Change::External { .. });
-    removals_in_force(all)
-        .any(|removal| !is_lapse(uid, removal) && !removal.fact.changes.iter().any(is_status))
+    !is_lapse(uid, removal) && !removal.fact.changes.iter().any(is_status)
 }
 
 fn is_lapse(uid: &Uid, removal: &Decision) -> bool {
@@ -164,10 +170,11 @@ pub(super) fn removals_in_force(all: &[Decision]) -> impl Iterator<Item = &Decis
     setting_removed(all, true).filter(move |removal| lifted_at(all, removal).is_none())
 }
 
-pub(super) fn removals(all: &[Decision]) -> Vec<Removal> {
+pub(super) fn removals(uid: &Uid, all: &[Decision]) -> Vec<Removal> {
     let removals = setting_removed(all, true).map(|removal| Removal {
         at: removal.fact.ts,
         lifted_at: lifted_at(all, removal),
+        is_ban: is_ban(uid, removal),
     });
     removals.collect()
 }

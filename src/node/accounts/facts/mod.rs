@@ -9,6 +9,7 @@
 //! tickets that it names are calculated again. Otherwise everything is, by the same code.
 
 mod accounts;
+mod calendar_links;
 mod credentials;
 mod decide;
 mod erasures;
@@ -43,6 +44,7 @@ use std::sync::Arc;
 pub(crate) use accounts::name_words::has_prefix;
 pub use accounts::{Account, Accounts};
 pub(crate) use accounts::{AppAccount, AppStop};
+pub(crate) use calendar_links::calendar_ending;
 use chat_protocol::cluster_secret::Secret;
 use chat_protocol::fact::index::{FactIndex, IndexedFact, is_short_form};
 use chat_protocol::fact::{Author, Change, Fact};

@@ -12,7 +12,7 @@ use chat_protocol::fact::{Change, Fact};
 
 use super::decide::Decisions;
 
-/// The key from which the seeds of second factors follow.
+/// The key from which the seeds of second factors and the secrets of calendar links follow.
 pub(crate) type SeedKey = [u8; 32];
 
 /// Secrets are named by their fingerprints.
@@ -59,6 +59,7 @@ pub(crate) fn name_secret(changes: &mut Vec<Change>, secret: &Secret) {
                 | Change::NotifyTarget { to: Some(_), .. }
                 | Change::PushKey(_)
                 | Change::SecondFactor { .. }
+                | Change::CalendarLink { salt: Some(_), .. }
         )
     };
     if changes.iter().any(makes_credential) {

@@ -59,6 +59,7 @@ impl Accounts {
                 }
                 Subject::SignOns(uid) => self.sign_ons.update(uid, &decisions),
                 Subject::SshKeys(uid) => self.ssh_keys.update(uid, &decisions),
+                Subject::CalendarLink(uid) => self.calendar_links.update(uid, &decisions),
                 Subject::SecondFactor(uid) => self.second_factors.update(uid, &decisions),
                 Subject::SecondFactorRequired => self.second_factors.update_requirement(&decisions),
                 Subject::Group(key) => self.groups.update(key, &decisions),
@@ -151,7 +152,7 @@ impl Accounts {
         let (mut account, wanted) = current_values(decisions);
         self.externals.remove(uid);
         let all = history.counted(&Subject::User(uid.clone()));
-        account.removals = removals(all);
+        account.removals = removals(uid, all);
         if account.removed {
             account.has_lapsed = is_only_lapsed(uid, all);
             account.has_ban = has_ban(uid, all);

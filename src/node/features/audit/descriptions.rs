@@ -157,6 +157,7 @@ pub(super) fn describe(
         | Change::CallSettings { .. }
         | Change::NotifyTarget { .. }
         | Change::TargetConfirmed { .. }
+        | Change::CalendarLink { .. }
         | Change::CodeNotMailed { .. }
         | Change::GroupPaged { .. }
         | Change::Urgent { .. }

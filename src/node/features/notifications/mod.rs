@@ -53,6 +53,7 @@ use chat_protocol::{RoomKey, Ts};
 pub(crate) use self::content::{Content, Excerpt};
 pub(crate) use self::delivery::FailureKind;
 pub use self::delivery::mail::MailServer;
+pub(crate) use self::delivery::ntfy::BUTTON_SNOOZE_MINUTES;
 use self::delivery::web_push;
 pub(crate) use self::job::follower::MessageQueue;
 pub(crate) use self::job::slots::Slots;

@@ -11,6 +11,7 @@
 //! | `pauses` | maintenance windows, in which an app's pages stay silent |
 //! | `ringing` | the job that repeats open pages on devices, and tells of unanswered ones |
 //! | `on_call` | who is on call, escalation, and handovers |
+//! | `calendar` | a person's shifts as iCalendar, and the secret link to them |
 //! | `heartbeats` | pages when an app has stopped reporting |
 //! | `requests`, `admin` | the handlers of requests, and the forms for administrators |
 //!
@@ -18,6 +19,7 @@
 
 mod admin;
 mod alerts;
+mod calendar;
 mod heartbeats;
 mod on_call;
 mod pages;
@@ -44,9 +46,10 @@ pub(crate) use self::admin::{
     expectations, heartbeat_list, page_actions, page_list, pausing, rotations, shifts,
 };
 use self::alerts::AlertState;
+pub(crate) use self::calendar::{link as calendar_link, subscribed as subscribed_calendar};
 pub(crate) use self::on_call::{Roster, empty_groups, hours};
 use self::pages::unpaged::Unpaged;
-pub(crate) use self::requests::button::press_button;
+pub(crate) use self::requests::button::{Button, press_button};
 use self::requests::{acknowledging, deferring, listing, messages, monitoring, previous_release};
 pub(crate) use self::ringing::is_unanswered_reply;
 use self::ringing::pager::Pager;
@@ -219,6 +222,7 @@ routes! {
     Acknowledge => member acknowledging::acknowledge,
     Snooze => member deferring::snooze,
     HandOver => member deferring::hand_over,
+    Calendar => actor calendar::export,
     Unpageable => member monitoring::unpageable,
     ReportAlerts => member monitoring::report_alerts,
     OpenAlerts => member previous_release::open_alerts,

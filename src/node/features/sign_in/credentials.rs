@@ -6,7 +6,9 @@ use chat_protocol::fact::{Author, Change, TicketId, TicketPurpose};
 use chat_protocol::requests::{EndedInvitations, WayIn};
 use chat_protocol::{ErrorCode, Refusal, RoomKey, Uid, answer, request};
 
-use crate::accounts::facts::{Accounts, CredentialKind, Occasion, Ticket, app_ending, link_ending};
+use crate::accounts::facts::{
+    Accounts, CredentialKind, Occasion, Ticket, app_ending, calendar_ending, link_ending,
+};
 use crate::handler::pagination::{self, Page};
 use crate::handler::{Actor, RequestContext, forbidden, short_id, wait_for_confirmations};
 use crate::shared::{Shared, own_messages};
@@ -140,7 +142,7 @@ fn entries(context: &RequestContext) -> Result<Vec<Entry>, Refusal> {
     Ok(entries)
 }
 
-/// Returns the password, the second factor, the links with providers, and the notification targets.
+/// Returns the password, the second factor, the links with providers, the notification targets, and the calendar link.
 fn sign_in_entries(accounts: &Accounts, uid: &Uid) -> Vec<Entry> {
     let mut entries = Vec::new();
     if accounts.has_chosen_password(uid) {
@@ -164,6 +166,10 @@ fn sign_in_entries(accounts: &Accounts, uid: &Uid) -> Vec<Entry> {
         let text = format!("notifications to {}", target.address.title());
         let ending = Change::target_removed(uid.clone(), id.clone());
         entries.push(Entry::new("target", id.as_str(), text, vec![ending]));
+    }
+    if accounts.calendar_secret(uid).is_some() {
+        let text = "the calendar link, which shows your shifts".to_owned();
+        entries.push(Entry::new("calendar", "", text, vec![calendar_ending(uid)]));
     }
     entries
 }

@@ -10,7 +10,8 @@ use chat_common::lock::lock;
 use chat_common::spawn::SpawnBoxed;
 use chat_common::starttls::address_proof;
 use chat_protocol::bridge::asks::{
-    AddressProof, Ask, AskLine, ErasedUsers, OPEN_ASKS_MAX, encode_refusal, too_many_asks,
+    AddressProof, Ask, AskLine, CalendarText, ErasedUsers, OPEN_ASKS_MAX, encode_refusal,
+    too_many_asks,
 };
 use chat_protocol::health::{AlarmCount, BridgeReport, BridgeStatus, ClusterView, Presence};
 use chat_protocol::time::days;
@@ -18,7 +19,8 @@ use chat_protocol::{ErrorCode, Refusal};
 use tokio::task::JoinHandle;
 
 use super::link::BridgeLink;
-use crate::features::{paging, sign_in};
+use crate::features::paging::{self, Button};
+use crate::features::sign_in;
 use crate::shared::{Shared, health_reports};
 
 /// The own name of a bridge that is gone may pass to a stranger, so browsers lose it after this time.
@@ -85,8 +87,16 @@ async fn answer(shared: Arc<Shared>, ask: Ask, is_link_secure: bool) -> Result<S
             Ok(serde_json::json!(AddressProof { proof }).to_string())
         }
         Ask::Acknowledge { token } => {
-            let acknowledged = paging::press_button(&shared, &token.0).await?;
-            Ok(serde_json::json!(acknowledged).to_string())
+            let answer = paging::press_button(&shared, Button::Acknowledge, &token.0).await?;
+            Ok(serde_json::json!(answer).to_string())
+        }
+        Ask::Snooze { token } => {
+            let answer = paging::press_button(&shared, Button::Snooze, &token.0).await?;
+            Ok(serde_json::json!(answer).to_string())
+        }
+        Ask::Calendar { token } => {
+            let ics = paging::subscribed_calendar(&shared, &token.0).await?.ics;
+            Ok(serde_json::json!(CalendarText { ics }).to_string())
         }
         Ask::Erased { known } => {
             let mut users = Vec::from_iter(shared.people_to_erase().iter().cloned());

@@ -6,6 +6,7 @@ use chat_protocol::time::{DAY, micros};
 
 use super::*;
 use crate::files::at_node;
+use crate::paging::calendar::calendar_link;
 use crate::sign_in::ssh_keys::KEY;
 use crate::support::people::{LEADS, at_shell, room_with};
 use crate::support::programs::{RunningProgram, Workspace, path_str};
@@ -45,6 +46,7 @@ struct Credentials {
     shared_invitation: Value,
     /// The tokens of an app that reads, and of webhooks of a private and of an open room.
     apps: [Value; 3],
+    calendar_link: String,
 }
 
 fn start_node(space: &Workspace, secret: u8, more: &[&str]) -> RunningProgram {
@@ -137,6 +139,7 @@ impl Credentials {
             own_invitation: new_ticket(ann, "invite").await,
             shared_invitation,
             apps: apps.try_into().unwrap(),
+            calendar_link: calendar_link(ann, false).await,
         }
     }
 }
@@ -286,6 +289,11 @@ impl Scene {
             "apps that read" => self.app_sends(&credentials.apps[0], "lobby").await,
             "webhooks of private rooms" => self.app_sends(&credentials.apps[1], LEADS).await,
             "webhooks of public rooms" => self.app_sends(&credentials.apps[2], "lobby").await,
+            "the calendar link" => {
+                let file = credentials.calendar_link.strip_prefix("calendar/").unwrap();
+                let question = json!({"ask": "calendar", "token": file.strip_suffix(".ics")});
+                ask_as_bridge(at, self.secret, question).await["ics"].is_string()
+            }
             _ => panic!("no test tries the row \"{row}\""),
         }
     }
@@ -398,6 +406,10 @@ async fn a_new_secret_after_an_operator_has_left() {
         scene.node = start_node(&scene.space, b't', options);
     }
     scene.secret = b't';
+    assert!(
+        scene.works("the calendar link").await,
+        "a subscription outlasts the rotation alone"
+    );
     let data = scene.space.path("n1");
     let end = ["team", "sign-out-all", "--yes", "--data", path_str(&data)];
     let ended = scene.space.run("chat", &end);

@@ -144,6 +144,8 @@ fn change_of_access() -> impl Strategy<Value = Change> {
             })
         ),
         any::<bool>().prop_map(|on| Change::SecondFactorRequired { on }),
+        (user(), proptest::option::of("[ab]"))
+            .prop_map(|(uid, salt)| Change::CalendarLink { uid, salt }),
         user().prop_map(|uid| Change::SignOnLimitKept { uid }),
         user().prop_map(|uid| Change::FormerNameKept { uid }),
         "[ab]".prop_map(|secret| Change::MadeWithSecret { secret }),

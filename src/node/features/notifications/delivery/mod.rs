@@ -1,7 +1,7 @@
 //! Makes one attempt to reach a target, and judges the service's answer.
 
 pub(super) mod mail;
-mod ntfy;
+pub(super) mod ntfy;
 pub(super) mod web_push;
 
 use std::time::Duration;

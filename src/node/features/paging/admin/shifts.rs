@@ -9,6 +9,7 @@ use chat_protocol::{Refusal, Ts, Uid};
 use super::fields::{Rotating, parse_moment, parse_zone};
 use super::pausing;
 use crate::features::groups;
+use crate::features::paging::calendar;
 use crate::features::paging::on_call::{Basis, Duty, NEVER, Reach};
 use crate::handler::admin::{Admin, Query, invalid};
 
@@ -78,7 +79,12 @@ pub(crate) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal
             zone.unwrap_or_default()
         ));
     }
+    let has_shifts = groups.iter().any(|group| {
+        let viewer = admin.actor.uid();
+        viewer.is_some_and(|uid| group.roster.includes(uid, now))
+    });
     pausing::add_to(admin, &mut table);
+    calendar::link::add_forms(admin, &mut table, has_shifts);
     query.fill(&mut table, rows, |(group, duty)| row(admin, group, duty))?;
     Ok(table)
 }

@@ -4,10 +4,12 @@
 //! visits a group once, and falls back to the group's own list.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::time::Duration;
 
 use chat_markup::fold_name;
 use chat_protocol::fact::on_call::{Rotation, ScheduleEdit};
+use chat_protocol::time::days;
 use chat_protocol::{Ts, Uid};
 
 use super::{Basis, NEVER, Schedule, unchanged_since, unchanged_until};
@@ -15,6 +17,9 @@ use crate::accounts::facts::Accounts;
 
 /// Wrong clocks and old zone data move a node's handovers by less than this.
 const DISAGREEMENT_MAX: Duration = Duration::from_secs(2 * 3600);
+
+/// The length of the excerpts in [`Roster::duties_during`].
+const EXCERPT: Duration = days(7);
 
 /// All names of groups in it are folded.
 #[derive(Clone)]
@@ -139,6 +144,35 @@ impl Roster {
     pub(crate) fn duties(&self, from: Ts) -> impl Iterator<Item = Duty> {
         std::iter::successors(Some(self.on_call(from)), |last| {
             (last.until < NEVER).then(|| self.duty_from(last.until))
+        })
+    }
+
+    /// Returns the [`Roster::duties`] that overlap this time. Each step of those looks at all covers. Here only one duty
+    /// in each excerpt does, and the others look at the covers of their excerpt.
+    pub(crate) fn duties_during(&self, time: &Range<Ts>) -> Vec<Duty> {
+        let first = self.on_call(time.start);
+        let mut from = first.until;
+        let mut duties = vec![first];
+        while from < time.end {
+            let near = from..time.end.min(from + EXCERPT);
+            let excerpt = Roster::new(&self.group, |name| self.schedule_of(name).excerpt(&near));
+            while from < near.end {
+                let mut duty = excerpt.duty_from(from);
+                if duty.until >= near.end {
+                    duty = self.duty_from(from);
+                }
+                from = duty.until;
+                duties.push(duty);
+            }
+        }
+        duties
+    }
+
+    /// Returns whether any of the groups may put the person on call from this time on.
+    pub(crate) fn includes(&self, uid: &Uid, since: Ts) -> bool {
+        self.groups_since(since).into_iter().any(|group| {
+            let mut people = self.schedule_of(group).everybody_since(since);
+            people.any(|person| person == uid)
         })
     }
 

@@ -20,7 +20,7 @@ const VERSIONS_MAX: usize = 8;
 pub(crate) struct Schedule {
     /// The rotation from each time on, the oldest first.
     rotations: Vec<(Ts, Option<Rotation>)>,
-    /// A cover's number is its place in this list, from 1.
+    /// The oldest first.
     covers: Vec<Cover>,
     /// The times in which people were banned. Somebody whose sign-on has expired counts as banned.
     pub(super) bans: BTreeMap<Uid, Vec<Range<Ts>>>,
@@ -32,6 +32,8 @@ pub(crate) struct Schedule {
 
 #[derive(Clone)]
 pub(crate) struct Cover {
+    /// Its place among all covers of the group, from 1.
+    number: usize,
     pub uid: Uid,
     pub created: Ts,
     pub from: Ts,
@@ -108,6 +110,7 @@ impl Schedule {
                 // The other side of a partition may have stopped the rotation.
                 let until = if self.rotation().is_some() { until } else { at };
                 self.covers.push(Cover {
+                    number: self.next_cover_number(),
                     uid,
                     created: at,
                     from: from.max(at),
@@ -162,9 +165,22 @@ impl Schedule {
 
     /// Returns the covers that have not ended, with their numbers.
     pub(crate) fn covers_after(&self, time: Ts) -> impl Iterator<Item = (usize, &Cover)> {
-        (1..)
-            .zip(&self.covers)
-            .filter(move |(_, cover)| cover.until > time.max(cover.from))
+        let covers = self.covers.iter();
+        covers
+            .filter(move |cover| cover.until > time.max(cover.from))
+            .map(|cover| (cover.number, cover))
+    }
+
+    /// Returns a copy that names the right people only during this time, because it lacks all other covers.
+    pub(super) fn excerpt(&self, time: &Range<Ts>) -> Schedule {
+        let overlaps = |cover: &&Cover| cover.from < time.end && time.start < cover.until;
+        Schedule {
+            rotations: self.rotations.clone(),
+            covers: self.covers.iter().filter(overlaps).cloned().collect(),
+            bans: self.bans.clone(),
+            members: self.members.clone(),
+            changed_at: Vec::new(),
+        }
     }
 
     /// Returns the people whose covers were not over at this time, even if those were removed before they began.

@@ -2,6 +2,7 @@
 
 mod escalation;
 mod linked_groups;
+mod long_times;
 mod moved_shifts;
 mod one_list;
 mod teams;

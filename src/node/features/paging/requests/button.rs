@@ -1,46 +1,74 @@
-//! A notification's Acknowledge button. Its token stands in for a session, so the answer names no room and has no text.
+//! A notification's buttons. Their token stands in for a session, so the answer names no room and has no text.
 
 use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use chat_common::spawn::SpawnBoxed;
-use chat_protocol::bridge::asks::Acknowledged;
+use chat_protocol::bridge::asks::ButtonAnswer;
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::paging::AckToken;
-use chat_protocol::time::{DAY, HOUR};
-use chat_protocol::{ErrorCode, Refusal, counted};
+use chat_protocol::time::{DAY, HOUR, MINUTE};
+use chat_protocol::version::WITH_SNOOZING;
+use chat_protocol::{ErrorCode, Refusal, Uid, counted};
+use futures_util::future::join_all;
 use tokio::time::timeout;
 
 use super::acknowledging::acknowledge_as;
 use crate::accounts::facts::Urgent;
+use crate::features::notifications::BUTTON_SNOOZE_MINUTES;
 use crate::shared::Shared;
 
 /// A disk may hang, and the bridge gives up after 12 s.
 const READ_WAIT: Duration = Duration::from_secs(5);
 
-/// Pressing the button again succeeds too, and changes nothing.
+/// The same for a whole snooze, each of whose pages takes a commit.
+const SNOOZE_WAIT: Duration = Duration::from_secs(9);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Button {
+    Acknowledge,
+    Snooze,
+}
+
+/// The pages of a notification that still wait for an answer.
+struct WaitingPages {
+    pages: Vec<Urgent>,
+    /// If the disk cannot be read, `pages` may also have some that are acknowledged.
+    are_checked: bool,
+    /// The number of those that this node cannot judge yet.
+    unknown: usize,
+}
+
+/// Pressing a button again succeeds too, and changes nothing.
 pub(crate) async fn press_button(
     shared: &Arc<Shared>,
+    button: Button,
     token: &str,
-) -> Result<Acknowledged, Refusal> {
+) -> Result<ButtonAnswer, Refusal> {
     let token = check_token(shared, token)?;
     if token.pages.is_empty() {
         confirm_device(Arc::clone(shared), token).await?;
         let text = "The test has arrived, so this device is confirmed.".to_owned();
-        return Ok(Acknowledged { text });
+        return Ok(ButtonAnswer { text });
     }
-    let acknowledged = acknowledge_pages(shared, &token).await;
+    let answered = match button {
+        Button::Acknowledge => acknowledge_pages(shared, &token).await,
+        Button::Snooze => snooze_in_time(shared, &token).await,
+    };
     // A confirmation must not delay the answer, or make it fail.
     let confirming = confirm_device(Arc::clone(shared), token);
     shared
         .tasks
         .spawn_boxed(shared.stop.clone().run_until_cancelled_owned(confirming));
-    let text = match acknowledged? {
-        0 => "No page of this notification is open any more.".to_owned(),
-        count => format!("You have acknowledged {}.", counted(count, "page")),
+    let count = answered?;
+    let pages = counted(count, "page");
+    let text = match button {
+        _ if count == 0 => "No page of this notification is open any more.".to_owned(),
+        Button::Acknowledge => format!("You have acknowledged {pages}."),
+        Button::Snooze => format!("You have snoozed {pages} for {BUTTON_SNOOZE_MINUTES} minutes."),
     };
-    Ok(Acknowledged { text })
+    Ok(ButtonAnswer { text })
 }
 
 fn check_token(shared: &Shared, text: &str) -> Result<AckToken, Refusal> {
@@ -73,19 +101,69 @@ fn check_token(shared: &Shared, text: &str) -> Result<AckToken, Refusal> {
     }
 }
 
-/// Returns how many pages were still waiting.
+/// Returns how many pages were still waiting. If the disk cannot be read, the repeats stop all the same.
 async fn acknowledge_pages(shared: &Arc<Shared>, token: &AckToken) -> Result<usize, Refusal> {
+    let waiting = waiting_pages(shared, token).await;
+    acknowledge_as(shared, &token.uid, &waiting.pages).await?;
+    check_all_known(shared, token, waiting.unknown)?;
+    Ok(waiting.pages.len())
+}
+
+/// On a slow disk, the snoozes go on after the phone has got its answer.
+async fn snooze_in_time(shared: &Arc<Shared>, token: &AckToken) -> Result<usize, Refusal> {
+    let snoozing = snooze_pages(Arc::clone(shared), token.clone());
+    let task = (shared.tasks).spawn_boxed(shared.stop.clone().run_until_cancelled_owned(snoozing));
+    match timeout(SNOOZE_WAIT, task).await {
+        Ok(Ok(Some(result))) => result,
+        Ok(Ok(None) | Err(_)) | Err(_) => Err(Refusal::new(
+            ErrorCode::Unavailable,
+            "the snooze is not saved yet, so the pages may still ring: try again in a moment",
+        )),
+    }
+}
+
+/// Returns how many pages it has snoozed.
+async fn snooze_pages(shared: Arc<Shared>, token: AckToken) -> Result<usize, Refusal> {
+    let waiting = waiting_pages(&shared, &token).await;
+    // A snooze would take a page from the person who has acknowledged it.
+    if !waiting.are_checked {
+        let message = "this server cannot read its pages now: try again, or choose Acknowledge";
+        return Err(Refusal::new(ErrorCode::Unavailable, message));
+    }
+    // Otherwise each page would ask all machines for their versions.
+    shared.check_upgraded(WITH_SNOOZING, "snoozing").await?;
+    let results = snooze_as(&shared, &token.uid, &waiting.pages).await;
+    let count = results.iter().filter(|result| result.is_ok()).count();
+    // It is no failure if a page has ended meanwhile.
+    if let Some(refusal) = results.into_iter().find_map(Result::err)
+        && !waiting_pages(&shared, &token).await.pages.is_empty()
+    {
+        return Err(refusal);
+    }
+    check_all_known(&shared, &token, waiting.unknown)?;
+    Ok(count)
+}
+
+/// The pages share their wait for the other nodes.
+async fn snooze_as(shared: &Shared, uid: &Uid, pages: &[Urgent]) -> Vec<Result<Urgent, Refusal>> {
+    let until = shared.now() + BUTTON_SNOOZE_MINUTES * MINUTE;
+    let paging = shared.paging();
+    join_all(pages.iter().map(|page| paging.snooze(&page.id, uid, until))).await
+}
+
+async fn waiting_pages(shared: &Shared, token: &AckToken) -> WaitingPages {
     let listed: HashSet<_> = token.pages.iter().copied().collect();
     let mut pages = shared.paging().listed_pages();
     pages.retain(|page| listed.contains(&token.mark_of(&page.id)));
     let mut unknown = listed.len().saturating_sub(pages.len());
     pages.retain(|page| !page.is_resolved() && shared.access().may_see(&page.room, &token.uid));
     let count = pages.len();
-    // If the disk cannot be read, the repeats stop all the same.
+    let mut are_checked = false;
     let paging = shared.paging();
     let reading = paging.urgent_states(pages.clone());
     if let Ok(Ok(states)) = timeout(READ_WAIT, reading).await {
         unknown += count - states.len();
+        are_checked = true;
         let waiting = states.into_iter().filter(|page| page.state.waits());
         pages = waiting.map(|page| page.urgent).collect();
     }
@@ -98,8 +176,14 @@ async fn acknowledge_pages(shared: &Arc<Shared>, token: &AckToken) -> Result<usi
             .contains(&token.uid)
     };
     let (own, not_yet_own): (Vec<_>, Vec<_>) = pages.into_iter().partition(may_acknowledge);
-    unknown += not_yet_own.len();
-    acknowledge_as(shared, &token.uid, &own).await?;
+    WaitingPages {
+        pages: own,
+        are_checked,
+        unknown: unknown + not_yet_own.len(),
+    }
+}
+
+fn check_all_known(shared: &Shared, token: &AckToken, unknown: usize) -> Result<(), Refusal> {
     // A page is listed for longer than its token lasts. Only one of 0.7.0, which rang for an hour, may go an hour earlier.
     if unknown > 0 && shared.now().since(token.sent_at) < DAY - HOUR {
         let message = format!(
@@ -108,7 +192,7 @@ async fn acknowledge_pages(shared: &Arc<Shared>, token: &AckToken) -> Result<usi
         );
         return Err(Refusal::new(ErrorCode::Unavailable, message));
     }
-    Ok(own.len())
+    Ok(())
 }
 
 /// Facts stay for good, so a device gets at most one in a day.
