@@ -21,5 +21,6 @@ test.each([
   browser.routes["/snooze"] = () => new Response("The answer.", { status });
   takeAckToken(`#ops&ack=${PAGE_TOKEN}`);
   await answerByLink("snooze");
+  expect(browser.fetched.at(-1)).toMatchObject({ url: "/snooze", body: PAGE_TOKEN });
   expect([ackResult()?.text, ackToken()]).toEqual([text, kept]);
 });

@@ -189,7 +189,7 @@ export class TestBrowser {
         const request = {
           ...init,
           url: address.replace(HOME, ""),
-          body: JSON.parse(String(init.body ?? null)),
+          body: parseBody(String(init.body ?? null)),
         };
         this.fetched.push(request);
         const route = this.routes[request.url.replace(/\?.*/, "")];
@@ -197,6 +197,15 @@ export class TestBrowser {
         return route(request);
       },
     };
+  }
+}
+
+/** A notification's token is plain text. */
+function parseBody(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
   }
 }
 
