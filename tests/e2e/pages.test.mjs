@@ -78,3 +78,23 @@ test("in a signed-out browser, the link of a page needs one tap, and opening it 
   await page.getByText("Not acknowledged.").waitFor();
   await expect(acknowledge_button(page), "another tap would not help").toHaveCount(0);
 });
+
+test("the link of a page snoozes it for 30 minutes, without a sign-in", async ({ browser, on_end }) => {
+  const service = await push_service();
+  on_end(service.close);
+  const team = await empty_team(browser, on_end, { node_args: ["--push-allow", "127.0.0.1", "--notify-waits", "settle=0"] });
+  const ann = await team.member("ann");
+  const bob = await team.member("bob");
+  await ann.ask({ type: "notify_target", kind: "ntfy", url: `${service.origin}/ann`, page: team.url });
+  await page_ann(bob, "the shop is down");
+
+  const context = await browser.newContext(TOUCH_PHONE);
+  on_end(() => context.close());
+  const page = await context.newPage();
+  await page.goto((await service.next()).url.searchParams.get("click"));
+  await tap(page.getByRole("button", { name: "Snooze for 30 min" }));
+  await page.getByText("You have snoozed").waitFor();
+  const [{ rings_at, since }] = (await bob.ask({ type: "urgent_messages" })).messages;
+  assert.ok(rings_at - since >= 30 * 60e6);
+  await expect(acknowledge_button(page)).toHaveCount(0);
+});
