@@ -322,3 +322,16 @@ fn a_page_leaves_the_copy_when_it_ends_or_its_room_is_lost() {
         restarted(&before).does_not_see("URGENT");
     }
 }
+
+#[test]
+fn a_snoozed_page_stays_in_the_copy_and_can_be_taken_without_a_server() {
+    let mut before = with_copy(None);
+    let page = json!({"room": "lobby", "id": recent().id, "from": "bob", "text": "DiskFull", "may_snooze": true,
+        "people": [named("alice")], "since": recent().ts, "state": "acknowledged", "round": 0,
+        "acknowledged_by": named("alice"), "rings_at": before.state.now + chat_protocol::time::HOUR});
+    before.hear(json!({"type": "urgent_messages", "messages": [page]}));
+    let mut alice = restarted(&before);
+    alice.sees("snoozed by alice until");
+    alice.submit("/ack diskfull");
+    alice.sees("your acknowledgement is not sent yet");
+}
