@@ -1,5 +1,7 @@
 //! `chat group`.
 
+use std::path::PathBuf;
+
 use chat_protocol::accounts::UserRef;
 use chat_protocol::admin::{Action, ListName};
 use chat_protocol::request;
@@ -7,7 +9,8 @@ use clap::{Args, Subcommand};
 
 use super::Filter;
 use crate::cli::connection::asking::{Ask, refused};
-use crate::cli::connection::context::Context;
+use crate::cli::connection::context::{Context, read_list};
+use crate::cli::output;
 use crate::cli::process::exit_error::{ExitError, failure, print_output};
 
 const EXAMPLES: &str = "Examples:
@@ -137,6 +140,9 @@ enum Verb {
         /// With --ics: print this person's shifts
         #[arg(long, value_name = "NAME", requires = "ics")]
         person: Option<String>,
+        /// Ask as the app whose token is in this file (see `chat app create --read`) [default: $CHAT_TOKEN_FILE, if you are not signed in]
+        #[arg(long, value_name = "FILE", conflicts_with = "ics")]
+        token_file: Option<PathBuf>,
     },
     /// Print the secret URL by which a calendar program subscribes to your shifts
     Calendar {
@@ -204,14 +210,20 @@ pub(super) async fn run(context: &Context, arguments: Arguments) -> Result<(), E
         Verb::Shifts {
             ics: true, person, ..
         } => return print_calendar(context, person).await,
-        Verb::Shifts { name, at, .. } => {
+        Verb::Shifts {
+            name,
+            at,
+            token_file,
+            ..
+        } => {
             let at = at.map(|time| time.replace(' ', "_"));
-            return context
-                .list(
-                    ListName::Shifts,
-                    Filter::default().with([("group", name), ("at", at)]),
-                )
-                .await;
+            let filter = Filter::default().with([("group", name), ("at", at)]);
+            let Some(file) = token_file else {
+                return context.list(ListName::Shifts, filter).await;
+            };
+            let mut app = context.app(&file).await?;
+            let table = read_list(&mut app, ListName::Shifts, filter, usize::MAX).await?;
+            return output::shifts(table.map_err(refused)?, context.options.json);
         }
     };
     context.change(action).await

@@ -197,10 +197,7 @@ impl Admin<'_> {
     async fn list(&self, asked: request::AdminList) -> Result<Table, Refusal> {
         let list = asked.list;
         let query = Query::new(asked)?;
-        let is_app = |uid| self.shared.accounts.read(|accounts| accounts.is_app(uid));
-        if self.actor.uid().is_some_and(is_app)
-            && !matches!(list, ListName::Shifts | ListName::Pages)
-        {
+        if self.is_app() && !matches!(list, ListName::Shifts | ListName::Pages) {
             return Err(Refusal::new(
                 ErrorCode::Forbidden,
                 "an app can list only pages and shifts",
@@ -265,6 +262,7 @@ impl Admin<'_> {
         match list {
             ListName::Apps => self.actor.require_password("have apps"),
             ListName::AuditLog | ListName::Pages => Ok(()),
+            ListName::Shifts if self.is_app() => Ok(()),
             ListName::Shifts => self.actor.require_password("see who is on call"),
             _ => self.require_administrator(),
         }

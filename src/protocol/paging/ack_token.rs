@@ -23,7 +23,7 @@ pub struct AckToken {
     pub uid: Uid,
     pub device: TargetId,
     pub sent_at: Ts,
-    /// Empty for a test.
+    /// Empty for a test. The web app reads that from the token, to offer no snooze for one.
     pub pages: Vec<PageMark>,
 }
 

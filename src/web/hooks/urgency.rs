@@ -39,19 +39,19 @@ pub(super) struct PagingOptions {
 
 impl PagingOptions {
     /// # Errors
-    /// If something in `urgent` is no name.
+    /// If something in `page` or `urgent` is no name.
     pub(super) fn of_query(query: Option<&str>) -> Result<PagingOptions, HttpError> {
         let mut paged = PagingOptions::default();
         let wrong = |_| {
             HttpError::new(
                 ErrorCode::BadName,
-                "urgent= needs the names of people or groups",
+                "page= and urgent= need the names of people or groups",
             )
         };
         for (key, list) in url::form_urlencoded::parse(query.unwrap_or_default().as_bytes()) {
             for word in list.split(',') {
                 match &*key {
-                    "urgent" => paged.names.push(
+                    "page" | "urgent" => paged.names.push(
                         UserName::parse(word.trim_start_matches('@'))
                             .map_err(wrong)?
                             .to_string(),

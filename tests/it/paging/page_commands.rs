@@ -209,6 +209,11 @@ async fn an_app_that_reads_lists_pages() {
     let configured = ["--node", &address, "--config", path_str(&config)];
     let text = output_of(&team, &[&["page", "list"][..], &configured].concat());
     assert!(text.contains("CertExpiry"), "{text}");
+
+    team.run("group rotate oncall ann bo --zone UTC");
+    let typed = Vec::from_iter(["group", "shifts"].into_iter().chain(as_app.split(' ')));
+    let text = output_of(&team, &typed);
+    assert!(text.contains("ann"), "{text}");
 }
 
 #[tokio::test]

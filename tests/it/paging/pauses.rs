@@ -69,7 +69,7 @@ async fn another_host_pages_although_its_message_also_lists_the_paused_one() {
 async fn a_plain_message_of_the_app_pages_when_the_pause_is_ended() {
     let mut team = start("1h", "backup").await;
     team.post(
-        "?urgent=oncall&when=always",
+        "?page=oncall&when=always",
         json!({"text": "the backup has failed"}),
     )
     .await;

@@ -93,9 +93,9 @@ pub(super) async fn page(
     let (page, id) = context
         .read_current(&room, read, |(page, _)| &mut page.messages)
         .await?;
-    let node = Arc::clone(&context.shared);
+    let shared = Arc::clone(&context.shared);
     let ids = Vec::from_iter(page.messages.iter().map(|message| message.id.clone()));
-    let read = move |reader: &Reader| reader.or_empty(node.paging().timeline(reader, &ids));
+    let read = move |reader: &Reader| reader.or_empty(shared.paging().timeline(reader, &ids));
     let timeline = context.shared.store.read(read).await?;
     let view = context.view(&room);
     Ok(answer::Thread {

@@ -62,6 +62,11 @@ impl Admin<'_> {
             .require(Rank::Administrator, "use this part of the administration")
     }
 
+    pub(crate) fn is_app(&self) -> bool {
+        let is_app = |uid| self.shared.accounts.read(|accounts| accounts.is_app(uid));
+        self.actor.uid().is_some_and(is_app)
+    }
+
     pub(crate) fn is_external(&self) -> bool {
         let viewer = self.actor.uid();
         viewer.is_some_and(|uid| self.shared.access().is_external(uid))

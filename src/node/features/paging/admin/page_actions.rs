@@ -26,7 +26,8 @@ pub(super) fn forms(admin: &Admin<'_>, viewer: &Uid, page: &UrgentState) -> Vec<
         };
         let until = Text
             .field("until", "Ring again")
-            .hint("Such as 30m, 2h or 08:00");
+            .hint("Such as 30m, 2h or 08:00")
+            .choices(["30m", "2h", "tomorrow"]);
         forms.push(Form::new("Snooze", &snooze).with(until));
         let others = page
             .responders
@@ -86,9 +87,11 @@ pub(crate) async fn hand_over(attempt: &Attempt<'_>, id: &str, person: &str) -> 
         deferring::find_receiver(admin.shared, by, person).map_err(attempt.in_field("person"))?;
     admin.shared.paging().hand_page_over(&id, by, &to).await?;
     let name = admin.person_label(&to);
-    Ok(report(format!(
-        "Paged {name}. Without an answer, the page comes back to you."
-    )))
+    Ok(report(if admin.shared.paging().has_device(&to) {
+        format!("Paged {name}. Without an answer, the page comes back to you.")
+    } else {
+        format!("Paged {name}, who has no notification device, so the page rings for you too.")
+    }))
 }
 
 pub(crate) async fn resolve(attempt: &Attempt<'_>, id: &str) -> Outcome {
