@@ -22,6 +22,9 @@ pub const WITH_INVITE_ONLY_DEFAULT: Version = Version(0, 8, 0);
 /// The first version whose nodes keep a snoozed or paused page silent.
 pub const WITH_SNOOZING: Version = Version(0, 8, 0);
 
+/// The first version whose nodes revoke a calendar link together with its account's other credentials.
+pub const WITH_CALENDARS: Version = Version(0, 8, 0);
+
 /// The newest data format that this version reads.
 pub const NEWEST_FORMAT: u8 = FLOOR.format;
 

@@ -33,7 +33,7 @@ impl AckWords {
     /// A time or a name counts wherever it stands, because a page that is acknowledged instead never rings again.
     ///
     /// # Errors
-    /// If the words ask for more than one thing.
+    /// If the words ask for more than one thing, or have a time without a unit.
     pub fn parse(typed: &str) -> Result<AckWords, &'static str> {
         let words = Vec::from_iter(typed.split_whitespace());
         let mut page = Vec::<&str>::new();
@@ -56,6 +56,9 @@ impl AckWords {
         }
         if intents.len() > 1 {
             return Err("nothing changed: give one time, such as 30m, or one person, such as @bo");
+        }
+        if intents.is_empty() && is_time_without_unit(&page) {
+            return Err("nothing changed: write a time with its unit, such as 30m, or as 08:00");
         }
         Ok(AckWords {
             page: page.join(" "),
@@ -80,6 +83,19 @@ impl AckIntent {
             AckIntent::Snooze(until) => request::Snooze { id, until, zone }.into(),
             AckIntent::HandOver(to) => request::HandOver { id, to }.into(),
         }
+    }
+}
+
+/// `30` and `until 8` could fit a page by its address or its time of day.
+fn is_time_without_unit(words: &[&str]) -> bool {
+    let is_small_number =
+        |word: &str| word.len() <= 2 && word.bytes().all(|byte| byte.is_ascii_digit());
+    match words {
+        [number] => is_small_number(number),
+        [.., leading, number] => {
+            LEADING_WORDS.contains(&leading.to_lowercase().as_str()) && is_small_number(number)
+        }
+        [] => false,
     }
 }
 

@@ -16,6 +16,11 @@ const OVERVIEW_MAX: usize = 30;
 /// Words such as "on" and "it" begin too many others, so ASCII words of up to this length have to match whole.
 const SHORT_WORD_CHARS_MAX: usize = 2;
 
+/// A remark has none of these words.
+const TIME_WORDS: [&str; 9] = [
+    "snooze", "until", "till", "later", "hour", "hours", "minute", "minutes", "min",
+];
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum PageCommand {
     Acknowledge,
@@ -119,6 +124,10 @@ pub fn choose_page<'a>(
     known: &'a [UrgentMessage],
 ) -> Result<&'a UrgentMessage, NoChoice<'a>> {
     find_page(command, words, own, known).or_else(|refusal| match (&refusal.reason, own) {
+        // A snooze or a handover would open a page again that the user has dealt with.
+        (Reason::NoneFits, [only]) if command == PageCommand::Defer && !only.state.waits() => {
+            Err(refusal)
+        }
         (Reason::NoneFits, [only]) if is_remark(words) && !has_deleted_rival(only, known) => {
             Ok(*only)
         }
@@ -126,9 +135,13 @@ pub fn choose_page<'a>(
     })
 }
 
-/// A number alone is rather meant as the minutes of a snooze.
+/// Words such as `1h30` or `for an hour` are rather meant as a snooze, and an acknowledged page would never ring again.
 fn is_remark(words: &str) -> bool {
-    id_in(words).is_none() && words.trim().parse::<u32>().is_err()
+    let may_be_time = |word: &Vec<char>| {
+        let lower = String::from_iter(word).to_lowercase();
+        word[0].is_ascii_digit() || TIME_WORDS.contains(&lower.as_str())
+    };
+    id_in(words).is_none() && !split_words(words).iter().any(may_be_time)
 }
 
 /// A deleted page has lost its words, so any words may mean it.
@@ -318,6 +331,15 @@ pub(super) mod tests {
     use serde_json::{Value, json};
 
     use super::*;
+
+    #[test]
+    fn a_remark_snoozes_the_only_waiting_page_but_opens_no_acknowledged_one_again() {
+        for (state, is_chosen) in [("open", true), ("acknowledged", false)] {
+            let known = [page("own0", "ShopDown", state)];
+            let chosen = choose_page(PageCommand::Defer, "nginx", &[&known[0]], &known);
+            assert_eq!(chosen.is_ok(), is_chosen, "{state}");
+        }
+    }
 
     pub(in crate::paging) fn page(nonce: &str, text: &str, state: &str) -> UrgentMessage {
         let fields = json!({

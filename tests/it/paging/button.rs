@@ -193,6 +193,14 @@ async fn the_second_button_snoozes_the_pages_of_its_notification_for_half_an_hou
 }
 
 #[tokio::test]
+async fn the_first_button_takes_a_snoozed_page_for_good() {
+    let (mut team, token) = paged_team().await;
+    snooze(&team, &token).await;
+    assert_eq!(team.press(&token).await.1, "You have acknowledged 1 page.");
+    assert_eq!(first_page(&mut team).await["rings_at"], Value::Null);
+}
+
+#[tokio::test]
 async fn the_second_button_does_not_make_an_acknowledged_page_ring_again() {
     let (mut team, token) = paged_team().await;
     team.press(&token).await;

@@ -146,6 +146,21 @@ async fn a_time_snoozes_as_an_option_and_among_the_words() {
 }
 
 #[tokio::test]
+async fn the_quoted_text_of_a_page_is_only_words() {
+    let mut team = Team::start(300_000).await;
+    team.post("?page=ann&when=always", json!({"text": "HighLoad 5m"}))
+        .await;
+    sign_in(&team);
+    output_of(&team, &["page", "ack", "@ann HighLoad 5m"]);
+    let pages = accepted(&mut team.ann, json!({"type": "urgent_messages"})).await;
+    let page = &pages["messages"][0];
+    assert_eq!(
+        (&page["state"], &page["rings_at"]),
+        (&json!("acknowledged"), &Value::Null)
+    );
+}
+
+#[tokio::test]
 async fn a_name_hands_over_as_an_option_and_among_the_words_also_after_an_acknowledgement() {
     let team = two_pages().await;
     let first = &rows(&team, "ack cert --to bo")[0];

@@ -28,7 +28,13 @@ pub(super) struct Ack {
 
 impl Ack {
     fn parse(self) -> Result<AckWords, ExitError> {
-        let mut asked = AckWords::parse(&self.words.join(" ")).map_err(usage_error)?;
+        // A script may pass a page's own text in quotes, which can have a mention or a time.
+        let is_quoted = |words: &String| words.contains(char::is_whitespace);
+        let (quoted, words): (Vec<_>, Vec<_>) = self.words.into_iter().partition(is_quoted);
+        let mut asked = AckWords::parse(&words.join(" ")).map_err(usage_error)?;
+        asked.page = format!("{} {}", quoted.join(" "), asked.page)
+            .trim()
+            .to_owned();
         let snooze = self.snooze.map(AckIntent::Snooze);
         if let Some(intent) = snooze.or(self.to.map(AckIntent::HandOver)) {
             if asked.intent != AckIntent::Acknowledge {

@@ -2,6 +2,7 @@
 
 use chat_protocol::admin::{Action, Credential, Form, Table};
 use chat_protocol::fact::{Author, Change};
+use chat_protocol::version::WITH_CALENDARS;
 use chat_protocol::{ErrorCode, Refusal, Uid};
 
 use crate::handler::admin::{Admin, Attempt, Outcome, invalid, report, unconfirmed_line};
@@ -36,6 +37,12 @@ pub(crate) async fn show(attempt: &Attempt<'_>, replaces: bool) -> Outcome {
         )
     })?;
     attempt.require_secure()?;
+    if token_of(shared, uid).is_none() {
+        // An older node would not revoke the link when somebody secures the account there.
+        shared
+            .check_upgraded(WITH_CALENDARS, "a calendar link")
+            .await?;
+    }
     let alone = shared.exclusive_change.lock().await;
     let has_link = token_of(shared, uid).is_some();
     if has_link && replaces {

@@ -17,6 +17,7 @@ use tokio::time::timeout;
 use super::acknowledging::acknowledge_as;
 use crate::accounts::facts::Urgent;
 use crate::features::notifications::BUTTON_SNOOZE_MINUTES;
+use crate::features::paging::pages::UrgentState;
 use crate::shared::Shared;
 
 /// A disk may hang, and the bridge gives up after 12 s.
@@ -103,7 +104,7 @@ fn check_token(shared: &Shared, text: &str) -> Result<AckToken, Refusal> {
 
 /// Returns how many pages were still waiting. If the disk cannot be read, the repeats stop all the same.
 async fn acknowledge_pages(shared: &Arc<Shared>, token: &AckToken) -> Result<usize, Refusal> {
-    let waiting = waiting_pages(shared, token).await;
+    let waiting = waiting_pages(shared, token, is_unacknowledged).await;
     acknowledge_as(shared, &token.uid, &waiting.pages).await?;
     check_all_known(shared, token, waiting.unknown)?;
     Ok(waiting.pages.len())
@@ -124,7 +125,7 @@ async fn snooze_in_time(shared: &Arc<Shared>, token: &AckToken) -> Result<usize,
 
 /// Returns how many pages it has snoozed.
 async fn snooze_pages(shared: Arc<Shared>, token: AckToken) -> Result<usize, Refusal> {
-    let waiting = waiting_pages(&shared, &token).await;
+    let waiting = waiting_pages(&shared, &token, rings).await;
     // A snooze would take a page from the person who has acknowledged it.
     if !waiting.are_checked {
         let message = "this server cannot read its pages now: try again, or choose Acknowledge";
@@ -136,7 +137,7 @@ async fn snooze_pages(shared: Arc<Shared>, token: AckToken) -> Result<usize, Ref
     let count = results.iter().filter(|result| result.is_ok()).count();
     // It is no failure if a page has ended meanwhile.
     if let Some(refusal) = results.into_iter().find_map(Result::err)
-        && !waiting_pages(&shared, &token).await.pages.is_empty()
+        && !waiting_pages(&shared, &token, rings).await.pages.is_empty()
     {
         return Err(refusal);
     }
@@ -151,7 +152,20 @@ async fn snooze_as(shared: &Shared, uid: &Uid, pages: &[Urgent]) -> Vec<Result<U
     join_all(pages.iter().map(|page| paging.snooze(&page.id, uid, until))).await
 }
 
-async fn waiting_pages(shared: &Shared, token: &AckToken) -> WaitingPages {
+fn rings(page: &UrgentState) -> bool {
+    page.state.waits()
+}
+
+/// The notification stays on the phone after a snooze, and its other button has to work then too.
+fn is_unacknowledged(page: &UrgentState) -> bool {
+    page.state.waits() || page.rings_at().is_some()
+}
+
+async fn waiting_pages(
+    shared: &Shared,
+    token: &AckToken,
+    waits: fn(&UrgentState) -> bool,
+) -> WaitingPages {
     let listed: HashSet<_> = token.pages.iter().copied().collect();
     let mut pages = shared.paging().listed_pages();
     pages.retain(|page| listed.contains(&token.mark_of(&page.id)));
@@ -164,7 +178,7 @@ async fn waiting_pages(shared: &Shared, token: &AckToken) -> WaitingPages {
     if let Ok(Ok(states)) = timeout(READ_WAIT, reading).await {
         unknown += count - states.len();
         are_checked = true;
-        let waiting = states.into_iter().filter(|page| page.state.waits());
+        let waiting = states.into_iter().filter(waits);
         pages = waiting.map(|page| page.urgent).collect();
     }
     // The sending node has paged this person, but this one may lack the cover or the handover that says why.
