@@ -35,12 +35,6 @@ pub(crate) fn open(state: &mut State, words: &str) -> Outcome {
     Ok(())
 }
 
-pub(crate) fn mark_stale(state: &mut State) {
-    if let Some(panel) = shown(state) {
-        panel.freshness.is_stale |= panel.list == Some(ListName::Pages);
-    }
-}
-
 fn show_known(state: &mut State, words: &str, why: &str) -> Outcome {
     let pages = list_pages(words, &state.attention.urgent)?;
     let note = format!("{why}. Of the pages known here, /ack WORDS acknowledges one:\n{pages}");

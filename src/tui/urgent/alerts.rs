@@ -8,7 +8,6 @@ use chat_protocol::requests::{ACKNOWLEDGED, URGENT_SIGN};
 use chat_protocol::requests::{Paginated, Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::{MessageId, request};
 
-use crate::admin;
 use crate::model::event::{OutboxChange, OutboxContent};
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
@@ -86,8 +85,7 @@ pub fn apply(state: &mut State, messages: Vec<UrgentMessage>) {
         );
     }
     forget_oldest_resolved(&mut state.attention.urgent);
-    state.attention.have_pages_changed = true;
-    admin::pages::mark_stale(state);
+    state.note_pages_changed();
     if let Some((title, words)) = alert {
         attention::alert(state, &title, &words);
     }

@@ -2,6 +2,7 @@
 
 use chat_markup::{Mentions, fold_name, group_words, signed_names};
 use chat_protocol::Nonce;
+use chat_protocol::admin::ListName;
 use chat_protocol::requests::ACKNOWLEDGED;
 use chat_protocol::requests::{Group, ThreadState, Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::server::Message;
@@ -207,6 +208,14 @@ impl State {
             !self.folds_replies_in(room)
                 && messages.any(|message| message.ts == thread.last && room.has_read(message))
         })
+    }
+
+    /// Marks the offline copy's pages and an open list of pages as outdated.
+    pub(crate) fn note_pages_changed(&mut self) {
+        self.attention.have_pages_changed = true;
+        if let Some(Panel::Admin(panel)) = &mut self.panel {
+            panel.freshness.is_stale |= panel.list == Some(ListName::Pages);
+        }
     }
 
     /// Applies what the node says of one thread.
