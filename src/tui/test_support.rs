@@ -274,6 +274,12 @@ impl TestClient {
         self.handle_event(TuiEvent::Key(KeyEvent::new(code, KeyModifiers::NONE)));
     }
 
+    /// Reads what the last Enter has brought onto the screen, and presses Enter again.
+    pub fn confirm(&mut self) {
+        self.wait(1);
+        self.press(KeyCode::Enter);
+    }
+
     pub fn ctrl(&mut self, c: char) {
         let key = KeyEvent::new(KeyCode::Char(c), KeyModifiers::CONTROL);
         self.handle_event(TuiEvent::Key(key));

@@ -3,24 +3,32 @@
 //! This concerns the keys that choose their message themselves, and whose effect reaches other people at once. A key
 //! that only opens something needs no guard, and neither does one that acts on the selected message.
 //!
+//! Enter has a guard too: after it has closed a dialog or raised a question, a second press would send the draft below
+//! the dialog, or confirm the question unseen.
+//!
 //! A terminal does not tell where the mouse rests, so the guard for clicks watches the cell of the last one.
 
+use std::mem::discriminant;
 use std::time::Duration;
 
 use chat_protocol::MessageId;
+use crossterm::event::KeyEvent;
 use ratatui::layout::Position;
 
 use crate::admin;
-use crate::input::keys::Action;
+use crate::input::keys::{Action, ListAction};
 use crate::model::outcome::Outcome;
 use crate::model::panel::Panel;
-use crate::model::state::State;
-use crate::model::state::intent::{ClickTarget, ClickedCell};
+use crate::model::state::intent::{ClickTarget, ClickedCell, DialogKind, PressedEnter};
+use crate::model::state::{Overlay, State};
 use crate::rows::screen;
 use crate::urgent::alerts;
 
 /// The result of a click can take a while to arrive, so its cell is watched for this long.
 const WATCH_CLICKED_CELL: Duration = Duration::from_secs(5);
+
+/// Two presses of Enter within this time are a double press. It is shorter than the time to read a question.
+const DOUBLE_ENTER: Duration = Duration::from_millis(400);
 
 struct GuardedKey {
     action: Action,
@@ -52,9 +60,46 @@ pub(crate) fn follow_up(state: &mut State) {
     }
 }
 
+/// Notes a key. Returns true if it is the second half of a double Enter whose first half has closed a dialog or raised a
+/// question.
+pub(crate) fn ignores_key(state: &mut State, key: &KeyEvent) -> bool {
+    let is_enter = state.keys.action(key) == Some(Action::Send)
+        || (state.has_dialog() && state.keys.choice(key) == Some(ListAction::Take));
+    let is_too_recent = |last: &PressedEnter| {
+        last.at.is_within_last(DOUBLE_ENTER, state.now) && has_changed_meaning(state, last)
+    };
+    let last = state.intent.last_enter.as_ref();
+    if is_enter && last.is_some_and(is_too_recent) {
+        return true;
+    }
+    state.intent.last_enter = is_enter.then(|| PressedEnter {
+        at: state.now,
+        dialog: dialog_kind(state),
+        question: state.intent.to_confirm.clone(),
+    });
+    false
+}
+
+/// The dialog may close, and the question may appear, only when the node answers. So this compares at the second press.
+fn has_changed_meaning(state: &State, last: &PressedEnter) -> bool {
+    let has_closed_dialog = last.dialog.is_some() && last.dialog != dialog_kind(state);
+    let question = &state.intent.to_confirm;
+    let has_raised_question = question.is_some() && *question != last.question;
+    has_closed_dialog || has_raised_question
+}
+
+fn dialog_kind(state: &State) -> Option<DialogKind> {
+    match (&state.overlay, &state.panel) {
+        (Overlay::None, None) => None,
+        (Overlay::None, Some(panel)) => Some(DialogKind::Panel(discriminant(panel))),
+        (overlay, _) => Some(DialogKind::Overlay(discriminant(overlay))),
+    }
+}
+
 /// Notes a click. Fails if it would change something, and the last click on this cell had another target.
 pub(crate) fn check_click(state: &mut State, cell: Position) -> Outcome {
     let now = state.now;
+    state.intent.last_enter = None;
     let present = click_target(state, cell);
     let is_harmless = present == ClickTarget::Harmless;
     let last = state.intent.clicked.take().filter(|last| last.cell == cell);

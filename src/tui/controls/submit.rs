@@ -149,10 +149,12 @@ fn send_or_run(state: &mut State, text: &str, reply_to: Option<MessageId>) -> Ou
         departure::check_arrived(state)?;
         // A slash has replaced the failed command. Any other line shows that the user has deleted it.
         if let Some(room) = state.room().filter(|_| has_stayed && text.starts_with('/')) {
-            return Err(format!(
+            let question = format!(
                 "you are still in {}: Enter again runs it here",
                 room.title()
-            ));
+            );
+            state.intent.to_confirm = Some(question.clone());
+            return Err(question);
         }
     }
     match typed {

@@ -63,6 +63,6 @@ fn signing_out_a_device_that_has_added_a_phone_needs_a_second_enter() {
         "{}",
         alice.screen()
     );
-    alice.submit("");
+    alice.confirm();
     assert_eq!(alice.request("sign_out").unwrap()["device"], "11");
 }

@@ -299,7 +299,7 @@ fn without_a_room_commands_work_but_a_message_is_refused_and_kept() {
     alice.handle_event(crate::model::event::TuiEvent::Paste("tea".to_owned()));
     assert!(alice.screen().contains("> /join tea"), "{}", alice.screen());
     alice.press(KeyCode::Enter);
-    alice.press(KeyCode::Enter);
+    alice.confirm();
     assert_eq!(alice.state.room().unwrap().name, "tea");
     alice.submit("/leave");
     assert!(alice.screen().contains("> /join ROOM"), "it is empty again");

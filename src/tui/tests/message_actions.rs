@@ -377,7 +377,7 @@ fn all_messages_of_a_person_are_deleted_after_another_enter() {
     alice.submit("/delete bob");
     assert!(alice.screen().contains("delete 2 messages of bob?"));
     assert_eq!(alice.sent_writes(), []);
-    alice.press(KeyCode::Enter);
+    alice.confirm();
     let deletes = alice.sent_writes().into_iter();
     let deletes = deletes.filter(|frame| matches!(frame, ClientFrame::Delete { .. }));
     assert_eq!(deletes.count(), 2);

@@ -5,6 +5,7 @@ mod cluster_changes;
 mod composing;
 mod conversations;
 mod delayed_responses;
+mod double_enter;
 mod formatting;
 mod history_window;
 mod ignore_and_whois;

@@ -150,7 +150,7 @@ fn leaving_a_private_room_for_good_needs_a_second_enter() {
     alice.submit("/expel bob Alice");
     assert!(alice.request_id(leaves).is_none());
     insta::assert_snapshot!(alice.flash(), @"for good? If you are alone, nobody can read it any more: Enter again leaves");
-    alice.press(KeyCode::Enter);
+    alice.confirm();
     assert!(alice.request_id(leaves).is_some());
 }
 

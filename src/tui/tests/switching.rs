@@ -198,7 +198,7 @@ fn the_switcher_runs_actions_and_commands() {
     alice.type_text("Tea");
     alice.press(KeyCode::Enter);
     alice.sees("there is no room #tea");
-    alice.press(KeyCode::Enter);
+    alice.confirm();
     assert_eq!(shown_room(&alice), "tea");
     // The client says why the command failed. The switcher stays, which keeps further typing out of this room.
     alice.ctrl('k');
@@ -215,7 +215,7 @@ fn the_switcher_opens_unlisted_rooms_and_users_by_their_full_name() {
     assert_eq!(labels(&alice), ["#secret-plans"]);
     alice.press(KeyCode::Enter);
     alice.sees("there is no room #secret-plans");
-    alice.press(KeyCode::Enter);
+    alice.confirm();
     assert_eq!(shown_room(&alice), "secret-plans");
     alice.ctrl('k');
     alice.type_text("@zoe");

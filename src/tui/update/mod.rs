@@ -136,6 +136,9 @@ pub fn update(state: &mut State, event: TuiEvent) -> Vec<Effect> {
 }
 
 fn handle_key(state: &mut State, key: &KeyEvent) {
+    if settling::ignores_key(state, key) {
+        return;
+    }
     state.drafts.unsaved_since.get_or_insert(state.now);
     let may_only_close =
         (state.has_dialog() || state.intent.removal.is_some()) && state.composer().is_empty();
@@ -467,6 +470,7 @@ fn paste(state: &mut State, text: &str) {
     reader::stop_seeking(state);
     state.input.completion = None;
     state.intent.to_confirm = None;
+    state.intent.last_enter = None;
     flash::key_pressed(state, true);
     if state.input.refused_line.take() == Some(state.composer().text())
         && !state.has_dialog()

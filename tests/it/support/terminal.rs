@@ -125,7 +125,9 @@ impl Terminal {
     pub fn create_room(&mut self, name: &str) {
         self.say(&format!("/join {name}"));
         self.wait_for_text("creates it");
-        self.press("\r");
+        // The client ignores Enter until the user has had a moment to read the question.
+        let title = format!("#{name}");
+        self.press_until_screen("\r", &title, |screen| shows_room(screen, &title));
     }
 
     /// Answers the prompt for a new password, which asks twice.
@@ -152,15 +154,19 @@ impl Terminal {
 
     /// Presses keys repeatedly until the screen shows `text`.
     pub fn press_until(&mut self, keys: &str, text: &str) {
+        self.press_until_screen(keys, text, |screen| screen.contains(text));
+    }
+
+    fn press_until_screen(&mut self, keys: &str, what: &str, wanted: impl Fn(&str) -> bool) {
         let until = Instant::now() + DEADLINE;
-        while !self.screen().contains(text) {
+        while !wanted(&self.screen()) {
             assert!(
                 Instant::now() < until,
-                "{text:?} never came:\n{}",
+                "{what:?} never came:\n{}",
                 self.screen()
             );
             self.press(keys);
-            while !self.screen().contains(text)
+            while !wanted(&self.screen())
                 && let Ok(piece) = self.output.recv_timeout(KEY_PAUSE)
             {
                 self.process_output(&piece);
@@ -193,10 +199,7 @@ impl Terminal {
 
     /// Waits until the heading names this room.
     pub fn wait_for_room(&mut self, title: &str) {
-        self.wait_until(title, |screen| {
-            let heading = screen.lines().next().unwrap_or_default();
-            heading.split('│').any(|part| part.starts_with(title))
-        });
+        self.wait_until(title, |screen| shows_room(screen, title));
     }
 
     /// Waits until the screen satisfies `wanted`.
@@ -306,4 +309,10 @@ fn new_parser(columns: u16, rows: u16) -> vt100::Parser {
 fn shown(rows: u16, columns: u16) -> (NonZero<u16>, NonZero<u16>) {
     let some = |count| NonZero::new(count).expect("a screen has rows and columns");
     (some(rows), some(columns))
+}
+
+/// Returns whether the heading names this room.
+fn shows_room(screen: &str, title: &str) -> bool {
+    let heading = screen.lines().next().unwrap_or_default();
+    heading.split('│').any(|part| part.starts_with(title))
 }

@@ -1,15 +1,17 @@
 //! Stores unfinished commands and confirmations, so that they keep their targets while messages arrive.
 
 use std::collections::HashMap;
+use std::mem::Discriminant;
 
 use chat_protocol::{MessageId, Ts};
 use ratatui::layout::Position;
 
-use super::State;
+use super::{Overlay, State};
 use crate::input::keys::Action;
 use crate::model::files::uploads::Place;
 use crate::model::moving_target::MovingTarget;
 use crate::model::outcome::Outcome;
+use crate::model::panel::Panel;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Intent {
@@ -19,6 +21,8 @@ pub(crate) struct Intent {
     pub key_targets: HashMap<Action, MovingTarget<MessageId>>,
     /// The cell of a recent click, which a second click may hit again.
     pub clicked: Option<ClickedCell>,
+    /// Set while the last input is an Enter.
+    pub last_enter: Option<PressedEnter>,
     /// The removal that waits for the confirming key.
     pub removal: Option<(Removal, MessageId)>,
     /// The letters that an open list has taken as keys, and the time of the last one. They may begin a sentence.
@@ -37,6 +41,22 @@ pub(crate) struct ClickedCell {
     pub cell: Position,
     pub at: Ts,
     pub target: MovingTarget<ClickTarget>,
+}
+
+/// A press of Enter, with what was on the screen before it.
+#[derive(Clone, Debug)]
+pub(crate) struct PressedEnter {
+    pub at: Ts,
+    pub dialog: Option<DialogKind>,
+    /// The value of [`Intent::to_confirm`].
+    pub question: Option<String>,
+}
+
+/// The kind of the overlay or panel that takes the keys.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum DialogKind {
+    Overlay(Discriminant<Overlay>),
+    Panel(Discriminant<Panel>),
 }
 
 /// What a click on a cell would act on.

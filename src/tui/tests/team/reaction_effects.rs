@@ -28,7 +28,7 @@ fn the_command_says_what_a_sign_does_and_waits_for_a_second_enter() {
         assert!(alice.state.flash.as_ref().unwrap().text.contains(effect));
         alice.sees("Enter again does it");
         assert_eq!(alice.sent_writes(), []);
-        alice.press(KeyCode::Enter);
+        alice.confirm();
         assert_eq!(alice.sent_writes().len(), 1, "{emoji}");
     }
 }

@@ -108,7 +108,7 @@ fn a_second_enter_creates_a_room_and_one_that_exists_needs_none() {
     let mut alice = start();
     alice.submit("/join depolys");
     insta::assert_snapshot!(alice.flash(), @"there is no room #depolys. Enter creates it as a public room. Did you mean #deploys?");
-    alice.press(KeyCode::Enter);
+    alice.confirm();
     alice.node.room("tea");
     alice.submit("/join tea");
     assert_eq!(

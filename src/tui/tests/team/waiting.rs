@@ -108,11 +108,11 @@ fn an_edit_asks_before_it_overwrites_each_newer_text() {
     alice.type_text(" too");
     for (seq, text) in [(8, "from the phone"), (9, "from the tablet")] {
         alice.hear(update(&mine(), seq, "text", json!(text)));
-        alice.press(KeyCode::Enter);
+        alice.confirm();
         assert!(alice.flash().contains("edited elsewhere"));
         assert_eq!(alice.sent_writes(), []);
     }
-    alice.press(KeyCode::Enter);
+    alice.confirm();
     assert_eq!(json!(alice.sent_writes())[0]["text"], "mine too");
 }
 
