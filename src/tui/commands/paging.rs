@@ -17,6 +17,9 @@ use crate::urgent::{alerts, correcting, deferring, sending};
 
 const NEW_PAGE: &str = "a new page has arrived while you were typing: read it, and type /ack again";
 
+const PAGE_GONE: &str =
+    "that page has stopped waiting for you while you were typing: nothing has changed";
+
 /// The reason why a command means no page, and the lines of the pages among which the user can choose.
 struct NoPage {
     why: String,
@@ -104,13 +107,34 @@ fn pages_to_answer(
     if is_all {
         return Ok(shown);
     }
+    if let Some(id) = picked(state)? {
+        return Ok(vec![id]);
+    }
+    if has_lost_shown_page(state) {
+        return Err(PAGE_GONE.to_owned().into());
+    }
     shown.truncate(1);
-    Ok(picked(state)?.map_or(shown, |id| vec![id]))
+    Ok(shown)
+}
+
+/// Returns whether somebody else has taken or ended the page that was shown when the user began to type. No other page
+/// may take its place then.
+fn has_lost_shown_page(state: &State) -> bool {
+    let typing = state.intent.command.as_ref();
+    let Some(shown) = typing.and_then(|targets| targets.pages.first()) else {
+        return false;
+    };
+    let taken = taken_by(&state.attention.urgent, |uid| state.is_me(uid));
+    let mut own = state.awaiting_me().chain(taken);
+    !own.any(|page| page.id == *shown)
 }
 
 fn page_when_none_waits(state: &State, command: PageCommand) -> Result<MessageId, NoPage> {
     if let Some(id) = picked(state)? {
         return Ok(id);
+    }
+    if has_lost_shown_page(state) {
+        return Err(PAGE_GONE.to_owned().into());
     }
     let own = own_pages(state, command)?;
     match own.first() {
@@ -127,6 +151,9 @@ fn own_pages(state: &State, command: PageCommand) -> Result<Vec<&UrgentMessage>,
         |page: &&UrgentMessage| is_deferring || page.state.waits() || page.rings_at.is_some();
     if let Some(page) = picked_page(state)?.filter(applies) {
         return Ok(vec![page]);
+    }
+    if has_lost_shown_page(state) {
+        return Ok(Vec::new());
     }
     let mut own = Vec::from_iter(state.awaiting_me());
     if own.is_empty() && is_deferring {

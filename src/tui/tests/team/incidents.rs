@@ -115,6 +115,28 @@ fn a_taken_page_can_be_handed_over() {
 }
 
 #[test]
+fn no_other_page_replaces_the_one_that_a_colleague_takes_during_typing() {
+    let taken_by =
+        |name| json!({"state": "acknowledged", "alert": "none", "acknowledged_by": named(name)});
+    let mut taken_earlier = taken_by("alice");
+    taken_earlier["id"] = json!(message(2, "bob", "").id);
+    taken_earlier["text"] = json!("the disk is full");
+    for other in [page(taken_earlier), other_page()] {
+        for rest in ["ack @ivo", "ack 30m", "ack", "ack looking"] {
+            let mut alice = paged();
+            alice.hear(other.clone());
+            alice.type_text("/");
+            alice.hear(page(taken_by("ivo")));
+            alice.submit(rest);
+            for kind in ["hand_over", "snooze", "acknowledge"] {
+                assert_eq!(alice.request(kind), None, "{rest}");
+            }
+            assert_eq!(alice.state.composer().text(), format!("/{rest}"));
+        }
+    }
+}
+
+#[test]
 fn words_take_a_snoozed_page_for_good() {
     let mut alice = paged();
     alice.hear(snoozed());
