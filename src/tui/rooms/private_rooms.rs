@@ -9,6 +9,7 @@ use super::{membership, room_states};
 use crate::conversation;
 use crate::model::room::{JoinPlan, room_title};
 use crate::model::state::{Overlay, RoomRequest, State};
+use crate::model::unsent;
 use crate::reading::navigation;
 use crate::text::sanitize::sanitize_text;
 
@@ -114,9 +115,12 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) {
             now.clone_into(&mut own.room);
         }
     }
+    // The input history keeps the user's words that would be lost with the room.
+    let waiting = unsent::messages_in(state, room).map(|own| own.text().to_owned());
     let panes = state.thread_panes().filter(|pane| pane.room.name == room);
-    let replies: Vec<String> = panes.map(|pane| pane.room.composer.text()).collect();
-    for text in replies.into_iter().filter(|text| !text.trim().is_empty()) {
+    let replies = panes.map(|pane| pane.room.composer.text());
+    let texts: Vec<String> = waiting.chain(replies).collect();
+    for text in texts.into_iter().filter(|text| !text.trim().is_empty()) {
         state.input.sent_lines.push(text);
     }
     let left = membership::close(state, at, None);

@@ -276,17 +276,17 @@ fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) {
         places::give_up(state, at);
         return;
     }
+    if error.code == ErrorCode::NoSuchRoom && has_lost_access(state, at, room) {
+        live_lists::publish(state, ListChange::RoomLost(&room.to_string()));
+        private_rooms::expelled(state, &room.to_string(), None);
+        return;
+    }
     // Only an external member lacks an open room. The counts of unread messages open their rooms instead.
     if matches!(room, RoomRef::Room(_))
         && error.code == ErrorCode::NoSuchRoom
         && !state.rooms[at].wants_membership
         && membership::check_closable(state, at).is_ok()
     {
-        if !state.rooms[at].fresh {
-            live_lists::publish(state, ListChange::RoomLost(&room.to_string()));
-            private_rooms::expelled(state, &room.to_string(), None);
-            return;
-        }
         if room.to_string() != FIRST_ROOM {
             state.flash_news(format!("you are not in #{room}"));
         }
@@ -321,6 +321,20 @@ fn join_refused(state: &mut State, room: &RoomRef, error: ErrorFrame) {
         );
     } else if let Some(shown) = state.room_mut() {
         shown.timeline.add_note(now, text, true);
+    }
+}
+
+/// Returns whether the client has loaded a room that the node now denies, so that it has missed an expulsion.
+fn has_lost_access(state: &State, at: usize, reference: &RoomRef) -> bool {
+    let room = &state.rooms[at];
+    match reference {
+        RoomRef::Private(_) => {
+            !room.fresh || room.timeline.messages_newest_first().next().is_some()
+        }
+        RoomRef::Room(_) => {
+            !room.fresh && !room.wants_membership && membership::check_closable(state, at).is_ok()
+        }
+        RoomRef::Direct(_) | RoomRef::DirectUid(_) => false,
     }
 }
 

@@ -47,6 +47,43 @@ fn only_a_lasting_refusal_deletes_the_copy() {
     }
 }
 
+#[test]
+fn a_private_room_from_which_the_user_was_removed_while_offline_is_cleared() {
+    let secret = Message {
+        room: "&leads".to_owned(),
+        ..runbook()
+    };
+    let mut alice = with_oncall_group(Vec::new()).holding(&["offline_copy"]);
+    alice.hear(json!({"type": "invited", "room": "&leads", "by": "bob"}));
+    alice.submit("/join &leads");
+    alice.joined("&leads", vec![secret.clone()], false);
+    alice.wait(2);
+    let scope = json!({"key": "k", "from": secret.ts, "saved": []});
+    let room = json!({"room": "&leads", "reset": scope, "messages": [secret]});
+    alice.answer(
+        "offline_copy",
+        json!({"type": "offline_copy", "persist": true, "rooms": [room], "since": {"n1-a": 6}}),
+    );
+    assert!(alice.state.offline.copy.message(&secret.id).is_some());
+    alice.offline();
+    alice.submit("written offline");
+    alice.online("n1");
+    alice.sees("Runbook");
+
+    let refusal = chat_protocol::Refusal::new(chat_protocol::ErrorCode::NoSuchRoom, "no room");
+    alice.client_event(ClientEvent::JoinRefused {
+        room: RoomRef::parse("&leads").unwrap(),
+        error: refusal.into(),
+    });
+    alice.sees("you are not in &leads any more");
+    alice.does_not_see("Runbook");
+    assert_eq!(alice.state.index_of("&leads"), None);
+    assert!(alice.state.offline.copy.message(&secret.id).is_none());
+    alice.press(KeyCode::Esc);
+    alice.press(KeyCode::Up);
+    assert_eq!(alice.state.composer().text(), "written offline");
+}
+
 /// Returns a client that starts with the copy of `before`, and finds no server.
 fn restarted(before: &TestClient) -> TestClient {
     let mut client = TestClient::new(80, 24).holding(&["offline_copy", "unread"]);
