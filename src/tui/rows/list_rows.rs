@@ -44,6 +44,7 @@ fn whole_text(state: &State, shown: &MessageList) -> Option<Vec<Line<'static>>> 
     let message = &*unsent::with_waiting(state, message);
     let theme = state.theme;
     let area = layout::search(state.window.size).list;
+    let cells = usize::from(area.width).saturating_sub(3).max(2);
     let renderer = TextRenderer {
         mentions_me: &|_| false,
         theme,
@@ -52,9 +53,10 @@ fn whole_text(state: &State, shown: &MessageList) -> Option<Vec<Line<'static>>> 
         is_room: &|_| false,
         mentions_somebody: &|_| true,
         links: &state.links.on_screen,
-        cells: usize::from(area.width).saturating_sub(3).max(2),
+        cells,
+        full_cells: cells,
     };
-    let mut rows = renderer.rows(
+    let rows = renderer.rows(
         &state
             .display
             .markup_cache
@@ -62,6 +64,7 @@ fn whole_text(state: &State, shown: &MessageList) -> Option<Vec<Line<'static>>> 
         None,
         &[],
     );
+    let mut rows = Vec::from_iter(rows.into_iter().map(|row| row.line));
     for link in file_lines::files_of(message) {
         if shown.is_copy && state.offline.copy.file(&link.key).is_none() {
             let text = truncate(&format!("{} is {NOT_COPIED}", link.name), renderer.cells);

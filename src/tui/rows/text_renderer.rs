@@ -15,13 +15,37 @@ use crate::text::markup::{
 };
 use crate::text::sanitize::{truncate, width};
 use crate::text::theme::Theme;
-use crate::text::wrap::{wrap, wrap_anywhere};
+use crate::text::wrap::{wrap, wrap_with_marker};
 
 /// The horizontal rules above and below a code block are at least this many cells wide, unless the row is narrower.
 const RULE_CELLS_MIN: usize = 16;
 
 /// The number of rows that a folded block shows.
 const FOLDED_ROWS: usize = 10;
+
+/// Begins each row that continues a line of code.
+const WRAP_MARKER: &str = "↪ ";
+
+/// A row of a message's text.
+pub struct TextRow {
+    pub line: Line<'static>,
+    /// Whether the row also takes the columns of the time and the name.
+    pub is_full_width: bool,
+}
+
+impl From<Line<'static>> for TextRow {
+    fn from(line: Line<'static>) -> TextRow {
+        TextRow {
+            line,
+            is_full_width: false,
+        }
+    }
+}
+
+/// Returns these lines as rows of the text column.
+pub fn in_column(lines: Vec<Line<'static>>) -> Vec<TextRow> {
+    lines.into_iter().map(TextRow::from).collect()
+}
 
 /// Renders the texts of messages as rows, with the settings in these fields.
 #[derive(Clone, Copy)]
@@ -40,6 +64,8 @@ pub struct TextRenderer<'a> {
     pub links: &'a Hyperlinks,
     /// The width of a row in cells.
     pub cells: usize,
+    /// The width that a code block takes if its lines do not fit into `cells`.
+    pub full_cells: usize,
 }
 
 impl TextRenderer<'_> {
@@ -50,7 +76,7 @@ impl TextRenderer<'_> {
         blocks: &[DisplayBlock],
         unfold_hint: Option<&str>,
         tail: &[(&str, Style)],
-    ) -> Vec<Line<'static>> {
+    ) -> Vec<TextRow> {
         let mut rows = Vec::new();
         for (at, block) in blocks.iter().enumerate() {
             let tail = if at + 1 == blocks.len() { tail } else { &[] };
@@ -61,20 +87,43 @@ impl TextRenderer<'_> {
                 } else {
                     &[]
                 };
-                self.push_part(part, tail, &mut rows);
+                let is_full_width = self.needs_full_width(part);
+                let cells = if is_full_width {
+                    self.full_cells
+                } else {
+                    self.cells
+                };
+                let lines = TextRenderer { cells, ..*self }.part_rows(part, tail);
+                rows.extend(lines.into_iter().map(|line| TextRow {
+                    line,
+                    is_full_width,
+                }));
             }
             if let Some(hint) = unfold_hint.filter(|_| block.is_long()) {
                 rows.truncate(start + FOLDED_ROWS);
                 let offer = format!("… show all {} lines: {hint}", block.lines);
                 let mut pieces = vec![(offer.as_str(), self.theme.quiet())];
                 pieces.extend_from_slice(tail);
-                rows.extend(wrap(&pieces, self.cells));
+                rows.extend(in_column(wrap(&pieces, self.cells)));
             }
         }
         rows
     }
 
-    fn push_part(&self, part: &Part, tail: &[(&str, Style)], rows: &mut Vec<Line<'static>>) {
+    /// Returns whether this is code that does not fit into the text column. Code that could pass for other people's
+    /// messages stays in that column.
+    fn needs_full_width(&self, part: &Part) -> bool {
+        let BlockBody::Code { lines, .. } = &part.text.body else {
+            return false;
+        };
+        let needed = width(&part.text.next_prefix) + longest_line(lines);
+        needed > self.cells
+            && self.full_cells > self.cells
+            && !lines.iter().any(|line| begins_like_message(line))
+    }
+
+    fn part_rows(&self, part: &Part, tail: &[(&str, Style)]) -> Vec<Line<'static>> {
+        let mut rows = Vec::new();
         let Part { text: block, kind } = part;
         let before_max = self.cells / 2;
         let first = truncate(&block.first_prefix, before_max);
@@ -117,8 +166,9 @@ impl TextRenderer<'_> {
             rows.push(line);
         }
         if !tail.is_empty() && matches!(block.body, BlockBody::Code { .. }) {
-            self.close_code_block(tail, rows);
+            self.close_code_block(tail, &mut rows);
         }
+        rows
     }
 
     /// Appends the labels in `tail`, such as "(edited)", to the horizontal rule below a code block. Shortens the rule
@@ -246,10 +296,7 @@ impl TextRenderer<'_> {
         cells: usize,
     ) -> Vec<Line<'static>> {
         let theme = self.theme;
-        let line_cells =
-            |line: &Vec<(TokenKind, String)>| line.iter().map(|(_, text)| width(text)).sum();
-        let longest = lines.iter().map(line_cells).max().unwrap_or(0);
-        let across = longest.max(RULE_CELLS_MIN).min(cells);
+        let across = longest_line(lines).max(RULE_CELLS_MIN).min(cells);
         let name = truncate(language, across.saturating_sub(6));
         let head = if name.is_empty() {
             String::new()
@@ -260,17 +307,33 @@ impl TextRenderer<'_> {
             let dashes = "─".repeat(across.saturating_sub(width(&head)));
             Line::from(Span::styled(head + &dashes, theme.quiet()))
         };
+        let marker = Span::styled(WRAP_MARKER, theme.quiet());
         let mut rows = vec![rule(head)];
         for line in lines {
             let pieces = line
                 .iter()
                 .map(|(kind, text)| (text.as_str(), theme.code(*kind)));
             let pieces: Vec<(&str, Style)> = pieces.collect();
-            rows.extend(wrap_anywhere(&pieces, cells));
+            rows.extend(wrap_with_marker(&pieces, cells, Some(&marker)));
         }
         rows.push(rule(String::new()));
         rows
     }
+}
+
+/// Returns the width of the longest line of code in cells.
+fn longest_line(lines: &[Vec<(TokenKind, String)>]) -> usize {
+    let line_cells =
+        |line: &Vec<(TokenKind, String)>| line.iter().map(|(_, text)| width(text)).sum();
+    lines.iter().map(line_cells).max().unwrap_or(0)
+}
+
+/// Returns whether the first word of a line has the form of a message's time, such as `12:04`.
+fn begins_like_message(line: &[(TokenKind, String)]) -> bool {
+    let text: String = line.iter().map(|(_, text)| text.as_str()).collect();
+    let word = text.split_whitespace().next().unwrap_or_default();
+    word.split_once(':')
+        .is_some_and(|(hours, minutes)| width(hours) == 2 && width(minutes) == 2)
 }
 
 /// Appends the labels in `tail` to the last row, or puts them on a new row if they do not fit into `cells`.

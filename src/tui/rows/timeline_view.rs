@@ -9,7 +9,7 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use super::quote_rows;
-use super::text_renderer::TextRenderer;
+use super::text_renderer::{TextRenderer, TextRow, in_column};
 use super::{addressees, file_rows, footer_rows, name_column, reaction_rows};
 use crate::input::keys::Action;
 use crate::model::event::OutboxEntry;
@@ -108,7 +108,7 @@ impl<'a> TimelineView<'a> {
                         id_above,
                         self.text_cells(),
                     );
-                    self.push_body(Some(place.ts), None, lines, false, &mut rows);
+                    self.push_body(Some(place.ts), None, in_column(lines), false, &mut rows);
                 } else {
                     self.push_post(post, above, continued, &mut rows);
                 }
@@ -131,7 +131,7 @@ impl<'a> TimelineView<'a> {
             Item::PageEvent(event) => {
                 let text = format!("· {}", sanitize_text(&event.text, false));
                 let lines = wrap(&[(&text, self.theme.quiet())], self.text_cells());
-                self.push_body(Some(place.ts), None, lines, false, &mut rows);
+                self.push_body(Some(place.ts), None, in_column(lines), false, &mut rows);
             }
         }
         rows
@@ -164,7 +164,7 @@ impl<'a> TimelineView<'a> {
         };
         let mut rows = Vec::new();
         let me = self.state.me.as_ref().map(|me| (me.name.as_str(), &me.uid));
-        let mut text = self.quote(own.reply_to());
+        let mut text = in_column(self.quote(own.reply_to()));
         let (words, files) = match self.state.files.of_message(&own.nonce) {
             Some(message) => (
                 message.words.as_deref().unwrap_or_default(),
@@ -177,12 +177,12 @@ impl<'a> TimelineView<'a> {
             text.extend(self.text_rows(words, theme.quiet(), None, false, take(&mut tail)));
         }
         for file in files {
-            text.extend(file_rows::unsent(
+            text.extend(in_column(file_rows::unsent(
                 self.state,
                 file,
                 self.text_cells(),
                 take(&mut tail),
-            ));
+            )));
         }
         self.push_body(Some(own.ts), me, text, false, &mut rows);
         if let Some(MessageTarget::Pending(nonce)) = self.selected()
@@ -211,7 +211,7 @@ impl<'a> TimelineView<'a> {
 
     /// Highlights the time and the name of the selected message. The text keeps its style.
     fn mark_selected(&self, rows: &mut [Line<'static>]) {
-        for row in rows {
+        for row in rows.iter_mut().filter(|row| has_name_column(row)) {
             let mut cells = 0;
             for span in &mut row.spans {
                 if cells < self.indent() {
@@ -277,7 +277,8 @@ impl<'a> TimelineView<'a> {
                 .and_then(Item::post)
                 .is_some_and(|above| above.message.id == **id)
         };
-        let mut text = self.quote(message.reply_to.as_ref().filter(|id| !is_obvious(id)));
+        let mut text =
+            in_column(self.quote(message.reply_to.as_ref().filter(|id| !is_obvious(id))));
         let (words, files) = match message.text.as_deref() {
             Some(text) if self.state.display.is_plain => (text, Vec::new()),
             Some(text) => file_lines::split(&message.id, text),
@@ -309,19 +310,19 @@ impl<'a> TimelineView<'a> {
             text.extend(self.text_rows(words, style, mentioned, folds, take(&mut tail)));
         }
         for file in files {
-            text.extend(file_rows::stored(
+            text.extend(in_column(file_rows::stored(
                 self.state,
                 &file.link,
                 self.text_cells(),
                 take(&mut tail),
-            ));
+            )));
         }
-        text.extend(quote_rows::linked(
+        text.extend(in_column(quote_rows::linked(
             self.state,
             self.room,
             words,
             self.text_cells(),
-        ));
+        )));
         let writer = (!continued).then_some((message.from.as_str(), &message.uid));
         let found = self.room.found.as_ref() == Some(&message.id)
             || (self.is_beside_thread() && self.begins_open_thread(&message.id));
@@ -331,7 +332,7 @@ impl<'a> TimelineView<'a> {
         let mut marks = reaction_rows::rows(state, message, cells);
         marks.extend(footer_rows::urgency(state, &message.id, cells));
         marks.extend(footer_rows::replies(state, self.room, &message.id, cells));
-        self.push_body(None, None, marks, false, rows);
+        self.push_body(None, None, in_column(marks), false, rows);
     }
 
     /// Returns the reaction whose emoji is drawn in a cell of the view, with its message.
@@ -387,7 +388,7 @@ impl<'a> TimelineView<'a> {
         me: Option<&Me>,
         folds: bool,
         tail: &[(&str, Style)],
-    ) -> Vec<Line<'static>> {
+    ) -> Vec<TextRow> {
         let dress = TextRenderer {
             theme: self.theme,
             base,
@@ -399,11 +400,12 @@ impl<'a> TimelineView<'a> {
             },
             links: &self.state.links.on_screen,
             cells: self.text_cells(),
+            full_cells: self.cells,
         };
         if self.state.display.is_plain {
-            dress.plain_rows(&expand_tabs(text, &mut 0), tail)
+            in_column(dress.plain_rows(&expand_tabs(text, &mut 0), tail))
         } else if chat_markup::is_plain(text) {
-            dress.plain_rows(text, tail)
+            in_column(dress.plain_rows(text, tail))
         } else {
             let hint = folds.then(|| self.unfold_hint());
             dress.rows(
@@ -435,7 +437,7 @@ impl<'a> TimelineView<'a> {
         &self,
         ts: Option<Ts>,
         writer: Option<(&str, &Uid)>,
-        text: Vec<Line<'static>>,
+        mut text: Vec<TextRow>,
         found: bool,
         rows: &mut Vec<Line<'static>>,
     ) {
@@ -462,7 +464,15 @@ impl<'a> TimelineView<'a> {
                 Span::styled(mark, self.theme.quiet()),
             ]));
         }
+        if ts.is_some() && text.first().is_some_and(|row| row.is_full_width) {
+            text.insert(0, Line::default().into());
+        }
         for (at, row) in text.into_iter().enumerate() {
+            if row.is_full_width {
+                let no_time_and_name = vec![Span::default(); NAME_SPAN + 1];
+                rows.push(prepend_spans(no_time_and_name, row.line));
+                continue;
+            }
             let time = match ts {
                 Some(ts) if at == 0 => format!("{}{sign}", self.time(ts)),
                 Some(_) | None => " ".repeat(TIME_CELLS),
@@ -486,7 +496,7 @@ impl<'a> TimelineView<'a> {
                 Span::styled(name, style),
                 Span::styled(format!("{mark}{}", self.bar()), self.theme.quiet()),
             ];
-            rows.push(prepend_spans(head, row));
+            rows.push(prepend_spans(head, row.line));
         }
     }
 
@@ -534,6 +544,12 @@ impl<'a> TimelineView<'a> {
     fn day(&self, ts: Ts) -> String {
         self.state.format_time(ts, "%A, %-d %B %Y")
     }
+}
+
+/// Returns whether a message's row has cells for the author's name. A row of code that takes the full width has none.
+pub(super) fn has_name_column(row: &Line<'_>) -> bool {
+    let name = row.spans.get(NAME_SPAN);
+    name.is_some_and(|name| !name.content.is_empty())
 }
 
 /// Joins names as in `ana, bo and cy`. A list of more than `named_max + 1` names is cut after `named_max` names, as in

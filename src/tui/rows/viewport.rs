@@ -3,7 +3,7 @@
 
 use ratatui::text::{Line, Span};
 
-use super::timeline_view::{ItemContext, NAME_SPAN, TimelineView};
+use super::timeline_view::{ItemContext, NAME_SPAN, TimelineView, has_name_column};
 use crate::model::room::ScrollPosition;
 use crate::model::selection::MessageTarget;
 use crate::model::timeline::{HistoryEdge, Item, ItemPosition};
@@ -241,6 +241,7 @@ impl<'a> TimelineView<'a> {
 fn skip_rows(mut rows: Vec<Row>, skipped: usize) -> Vec<Row> {
     let named = rows[..skipped].iter().position(|row| row.name().is_some());
     if let Some(name) = named.and_then(|at| rows[at].name().cloned())
+        && has_name_column(&rows[skipped].line)
         && let Some(place) = rows[skipped].name_mut()
     {
         // The row of an app's name has other widths.

@@ -324,6 +324,35 @@ fn a_table_with_too_many_columns_is_shown_as_lists() {
     assert_eq!(rows[1..3], ["service: checkout", "region: eu-west"]);
 }
 
+/// Returns the last rows of a message with this code. The pane has 80 columns between the side lists.
+fn rows_of_code(code: &str, count: usize) -> Vec<String> {
+    let text = format!("```\n{code}\n```");
+    let mut rows = TestClient::in_lobby(120, 35, vec![message(1, "bob", &text)]).message_rows();
+    rows.split_off(rows.len() - count)
+}
+
+#[test]
+fn code_that_does_not_fit_beside_the_name_takes_the_whole_pane() {
+    let line = "x".repeat(80);
+    let rule = "─".repeat(80);
+    let wanted = ["09:01    bob │", &rule, &line, "short", &rule];
+    assert_eq!(rows_of_code(&format!("{line}\nshort"), 5), wanted);
+    assert_eq!(rows_of_code("short", 2)[0], "             │ short");
+}
+
+#[test]
+fn a_line_of_code_that_still_wraps_gets_a_marker() {
+    let rows = rows_of_code(&"x".repeat(81), 3);
+    assert_eq!(rows[..2], ["x".repeat(80), "↪ x".to_owned()]);
+}
+
+#[test]
+fn wide_code_cannot_pass_for_a_message() {
+    let code = format!("{}\n09:02  carol │ approved", "x".repeat(80));
+    let rows = rows_of_code(&code, 2);
+    assert_eq!(rows[0], "             │ 09:02  carol │ approved");
+}
+
 fn log_of(lines: usize) -> String {
     let lines: Vec<String> = (1..=lines).map(|n| format!("line {n}.")).collect();
     format!("```\n{}\n```", lines.join("\n"))

@@ -4,7 +4,7 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use unicode_segmentation::UnicodeSegmentation;
 
-use super::sanitize::{grapheme_width, sanitize_text, terminal_cells};
+use super::sanitize::{grapheme_width, sanitize_text, terminal_cells, width};
 
 /// A grapheme cluster with its style.
 struct Glyph {
@@ -41,11 +41,23 @@ pub fn wrap(pieces: &[(&str, Style)], cells_max: usize) -> Vec<Line<'static>> {
 /// Wraps `pieces` and keeps every space, so that code can be copied from the screen. Breaks within a word only if the
 /// word is longer than a row.
 pub fn wrap_anywhere(pieces: &[(&str, Style)], cells_max: usize) -> Vec<Line<'static>> {
-    let cells_max = cells_max.max(2);
+    wrap_with_marker(pieces, cells_max, None)
+}
+
+/// Like [`wrap_anywhere`]. Each row that continues a line begins with `marker`, unless that leaves no room for text.
+pub fn wrap_with_marker(
+    pieces: &[(&str, Style)],
+    row_cells: usize,
+    marker: Option<&Span<'static>>,
+) -> Vec<Line<'static>> {
+    let row_cells = row_cells.max(2);
+    let marker = marker.filter(|marker| width(&marker.content) + 2 <= row_cells);
     let mut rows = Vec::new();
     for glyphs in paragraphs(pieces) {
         let mut start = 0;
         loop {
+            let marker = marker.filter(|_| start > 0);
+            let cells_max = row_cells - marker.map_or(0, |marker| width(&marker.content));
             let mut cells = 0;
             let fits = glyphs[start..].iter().take_while(|glyph| {
                 cells += glyph.cells;
@@ -53,7 +65,9 @@ pub fn wrap_anywhere(pieces: &[(&str, Style)], cells_max: usize) -> Vec<Line<'st
             });
             let end = (start + fits.count()).max(start + 1).min(glyphs.len());
             let end = start + before_word(&glyphs[start..], end - start, cells_max);
-            rows.push(to_line(&glyphs[start..end]));
+            let mut row = to_line(&glyphs[start..end]);
+            row.spans.splice(..0, marker.cloned());
+            rows.push(row);
             start = end;
             if start == glyphs.len() {
                 break;
