@@ -28,6 +28,9 @@ pub(super) fn next(state: &mut State) -> Outcome {
 }
 
 pub(super) fn read(state: &mut State, arguments: &str) -> Outcome {
+    if arguments.is_empty() && state.thread.is_some() {
+        return marks::mark_thread_read(state);
+    }
     let at = find_open_room(state, arguments)?;
     marks::mark_read(state, Some(at))
 }

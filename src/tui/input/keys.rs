@@ -281,7 +281,7 @@ pub const BINDINGS: &[Binding] = {
         bind(Reading, "show-mentions", &[alt(K::Char('i'))], Mentions, "mentions and replies in all rooms"),
         bind(Reading, "show-pins", &[alt(K::Char('p'))], Pins, "pinned messages of this room"),
         bind(Reading, "newest-thread", &[alt(K::Char('t'))], NewestThread, "open the newest thread; again: close it"),
-        bind(Reading, "mark-read", &[alt(K::Char('r'))], MarkRead, "mark this room as read"),
+        bind(Reading, "mark-read", &[alt(K::Char('r'))], MarkRead, "mark this room or thread as read"),
         bind(Reading, "show-threads", &[alt(K::Char('l'))], Threads, "the threads that you follow"),
         bind(Reading, "acknowledge-urgent", &[alt(K::Char('y'))], AcknowledgeShown, "acknowledge the page that is shown"),
         bind(Reading, "show-links", &[ctrl('o')], Links, "open a link or file of this room"),

@@ -55,6 +55,27 @@ pub fn mark_read(state: &mut State, only: Option<usize>) -> Outcome {
     Ok(())
 }
 
+/// Marks the open thread as read. Its room and the room's other threads stay as they are.
+pub fn mark_thread_read(state: &mut State) -> Outcome {
+    let pane = state.thread.as_deref();
+    let loaded = pane.filter(|pane| pane.reload_at.is_none() && !pane.room.holes);
+    let newest = loaded
+        .and_then(|pane| pane.room.timeline.messages_newest_first().next())
+        .ok_or("this thread has not loaded yet")?;
+    let id = newest.id.clone();
+    state
+        .ask_node(request::ReadThread { id })
+        .then(|state, thread| {
+            state.apply_thread_state(&thread);
+            state.show_flash("the thread is marked as read");
+        })?;
+    reader::to_newest(state);
+    if let Some(thread) = state.room_mut() {
+        thread.first_unread = None;
+    }
+    Ok(())
+}
+
 fn clear(state: &mut State, at: usize) {
     let room = &mut state.rooms[at];
     if room.unread > 0 {

@@ -89,6 +89,25 @@ fn the_list_opens_a_thread_and_what_is_seen_there_is_read() {
 }
 
 #[test]
+fn the_key_that_marks_as_read_reads_only_the_open_thread() {
+    let mut alice = with_unread_reply();
+    alice.alt(KeyCode::Char('a'));
+    let messages = [question(), looking(), go_ahead()];
+    alice.answer("thread", json!({"type": "thread", "room": "lobby", "id": question().id, "messages": messages, "more": false}));
+    alice.take_requests();
+    alice.alt(KeyCode::Char('r'));
+    let read = alice.answer("read_thread", thread(true, 0));
+    assert_eq!(read["id"], json!(go_ahead().id));
+    assert_eq!(alice.request("mark_read"), None);
+    assert_eq!(alice.flash(), "the thread is marked as read");
+
+    alice.hold(&["mark_read"]);
+    alice.press(KeyCode::Esc);
+    alice.alt(KeyCode::Char('r'));
+    assert_eq!(alice.request("mark_read").unwrap()["room"], "lobby");
+}
+
+#[test]
 fn reading_a_room_with_folded_replies_leaves_them_unread_in_their_thread() {
     let mut alice = with_unread_reply();
     alice.submit("/replies fold");
