@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use chat_protocol::admin::{Form, Row, RowDetails, Table};
-use chat_protocol::request;
+use chat_protocol::{ErrorCode, request};
 
 use super::{shown, zone};
 use crate::input::composer::Composer;
@@ -63,7 +63,14 @@ fn reload_table(state: &mut State, earlier: Option<Table>) {
         zone,
     };
     let asking = state.ask_in_background(request).about(Topic::LiveList);
-    let _ = asking.quietly().then(move |state, page| {
+    let asking = asking.on_failure(move |state, failure: Failure| {
+        if let Some(panel) = shown(state).filter(|panel| panel.list == Some(list))
+            && failure.code == Some(ErrorCode::Forbidden)
+        {
+            show_refusal(panel, failure.why);
+        }
+    });
+    let _ = asking.then(move |state, page| {
         let Some(panel) = shown(state).filter(|panel| {
             panel.list == Some(list)
                 && panel.filter.text() == filter
@@ -86,6 +93,16 @@ fn reload_table(state: &mut State, earlier: Option<Table>) {
             replace_table(panel, table);
         }
     });
+}
+
+/// Replaces the rows, details and forms that the user may no longer see. A result stays, because it may show a new token.
+fn show_refusal(panel: &mut AdminPanel, why: String) {
+    panel.table = Table::default();
+    panel.at = 0;
+    panel
+        .screens
+        .retain(|screen| matches!(screen.content, Content::Report(_)));
+    panel.problem = Some(why);
 }
 
 /// The selection stays on its row.
@@ -124,9 +141,12 @@ pub(super) fn reload_row(state: &mut State) {
         .ask_in_background(request)
         .about(Topic::LiveList)
         .on_failure(move |state, failure: Failure| {
-            if let Some(panel) = shown(state).filter(|panel| is_same(panel, &failed_id))
-                && !failure.is_passing()
-            {
+            let Some(panel) = shown(state).filter(|panel| is_same(panel, &failed_id)) else {
+                return;
+            };
+            if failure.code == Some(ErrorCode::Forbidden) {
+                show_refusal(panel, failure.why);
+            } else if !failure.is_passing() {
                 panel.problem.get_or_insert(failure.why);
             }
         })

@@ -55,8 +55,10 @@ fn observe_notice(state: &mut State, notice: &ServerFrame) {
             mark_stale(state, &ListKind::Mentions)
         }
         ServerFrame::SavedChanged {} => mark_stale(state, &ListKind::Saved),
-        // The groups tell of each handover and cover that takes effect now.
-        ServerFrame::Groups { .. } => admin::reloading::mark_stale(state),
+        // The groups tell of each handover and cover that takes effect now. The role decides what a list shows.
+        ServerFrame::Groups { .. } | ServerFrame::Rank { .. } => {
+            admin::reloading::mark_stale(state)
+        }
         _ => {}
     }
 }

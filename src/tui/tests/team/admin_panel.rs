@@ -54,6 +54,20 @@ fn an_open_list_follows_the_groups_the_time_and_a_new_connection() {
 }
 
 #[test]
+fn after_a_demotion_the_refusal_replaces_the_list_and_its_details() {
+    for (mut alice, kind) in [
+        (with_shifts(), "admin_list"),
+        (with_details(), "admin_item"),
+    ] {
+        alice.hear(json!({"type": "rank", "rank": chat_protocol::fact::Rank::default()}));
+        alice.refuse(kind, "forbidden", "only administrators see this");
+        alice.sees("only administrators see this");
+        alice.does_not_see("monday");
+        alice.does_not_see("with ann");
+    }
+}
+
+#[test]
 fn open_details_are_loaded_again_but_a_form_is_not() {
     let mut alice = with_details();
     alice.wait(11);
