@@ -9,7 +9,7 @@ import { ChatPage } from "./ChatPage";
 import { ChatContext } from "./context";
 import { SignInPage } from "./account/SignInPage";
 import { TopBars } from "./attention/TopBars";
-import { ignoreSecondClicks } from "./parts/presses";
+import { ignoreSecondClicks, ignoreSecondEnters } from "./parts/presses";
 import { Toasts } from "./parts/Toasts";
 import { keepHistory } from "./history";
 import { showAppName } from "../browser/appName";
@@ -49,6 +49,7 @@ export function App(props: { chat: Chat }): JSX.Element {
   createEffect(() => showAppName(state.teamName));
   keepHistory(props.chat);
   ignoreSecondClicks();
+  ignoreSecondEnters();
   saveFullNameWithPassword(props.chat);
   return (
     <ChatContext.Provider value={{ ...props.chat, systemDark }}>

@@ -7,7 +7,12 @@ import { createComputed, createMemo, createSignal, on, onCleanup } from "solid-j
 /** People need about this long to notice that a control has another target. */
 export const SETTLE_MS = 1000;
 
+/** Two presses of a key within this time are one double press, as two clicks are a double click. */
+const DOUBLE_PRESS_MS = 500;
+
 const CONTROLS = "button, a, [role=option], dialog";
+
+const COMPOSERS = "[data-composer], [data-thread-composer]";
 
 /** These buttons are meant to be clicked several times in a row. */
 const REPEATING = "[aria-pressed], [aria-expanded], [data-repeats]";
@@ -24,6 +29,35 @@ export function ignoreSecondClicks(): void {
     }
   };
   addEventListener("click", onClick, { capture: true });
+}
+
+/**
+ * Drops the second press of a double Enter if the first one has moved the focus to a composer, as it does in a picker.
+ * It would send a draft that the user has not seen yet. Typing in between makes them two separate presses.
+ */
+export function ignoreSecondEnters(): void {
+  let first: KeyboardEvent | null = null;
+  let isHeld = false;
+  const onKeyDown = (event: KeyboardEvent) => {
+    const isEnter = event.key === "Enter";
+    const isSecond =
+      isEnter &&
+      first !== null &&
+      first.target !== event.target &&
+      (event.repeat || event.timeStamp - first.timeStamp < DOUBLE_PRESS_MS);
+    isHeld = isEnter;
+    if (isSecond && (event.target as Element).matches(COMPOSERS)) {
+      event.preventDefault();
+      event.stopPropagation();
+    } else first = isEnter ? event : null;
+  };
+  const onInput = () => {
+    // The first Enter can insert text itself, such as an emoji.
+    if (!isHeld) first = null;
+  };
+  addEventListener("keydown", onKeyDown, { capture: true });
+  addEventListener("keyup", () => (isHeld = false), { capture: true });
+  addEventListener("input", onInput, { capture: true });
 }
 
 /**
