@@ -8,7 +8,7 @@ const file: { cases: { typed: string; outcome: object | "refused" }[] } = JSON.p
 
 function outcomeOf(typed: string): object | "refused" {
   const words = parseAckWords(typed);
-  if (!words) return "refused";
+  if (typeof words === "string") return "refused";
   const { page, deferral } = words;
   if (!deferral) return { page };
   return deferral.type === "snooze" ? { page, snooze: deferral.until } : { page, hand_over: deferral.to };

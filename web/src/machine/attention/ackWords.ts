@@ -16,10 +16,10 @@ export interface AckWords {
 }
 
 /**
- * Returns null if the words ask for more than one thing. A time or a name counts wherever it stands, because a page that
- * is acknowledged instead never rings again.
+ * Returns the refusal if the words ask for more than one thing, or have a time without a unit. A time or a name counts
+ * wherever it stands, because a page that is acknowledged instead never rings again.
  */
-export function parseAckWords(typed: string): AckWords | null {
+export function parseAckWords(typed: string): AckWords | string {
   const rest: string[] = typed.match(/\S+/g) ?? [];
   const page: string[] = [];
   const deferrals: Deferral[] = [];
@@ -36,7 +36,16 @@ export function parseAckWords(typed: string): AckWords | null {
       if (WORD_BEFORE_TIME.test(previous)) page.pop();
     } else page.push(word);
   }
-  return deferrals.length > 1 ? null : { page: page.join(" "), deferral: deferrals[0] };
+  if (deferrals.length > 1) return "Nothing changed. Give one time, such as 30m, or one person, such as @bo.";
+  if (deferrals.length === 0 && isTimeWithoutUnit(page))
+    return "Nothing changed. Write a time with its unit, such as 30m, or as 08:00.";
+  return { page: page.join(" "), deferral: deferrals[0] };
+}
+
+/** `30` and `until 8` could fit a page by its address or its time of day. */
+function isTimeWithoutUnit(words: string[]): boolean {
+  const leading = words.at(-2);
+  return /^\d\d?$/.test(words.at(-1) ?? "") && (leading === undefined || WORD_BEFORE_TIME.test(leading));
 }
 
 /** Returns the number of words in the longest time with which `words` begin. */

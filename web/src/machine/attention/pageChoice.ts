@@ -17,6 +17,9 @@ const OUTER_PUNCTUATION = /^[^\p{Alphabetic}\p{N}]+|[^\p{Alphabetic}\p{N}]+$/gu;
 /** Words such as "on" and "it" begin too many others, so they have to match whole. */
 const SHORT_WORD = /^[a-z0-9]{1,2}$/i;
 
+/** Words such as `1h30` or `hour` are rather meant as a snooze, and an acknowledged page would never ring again. */
+const TIME_WORD = /^(\d|(snooze|until|till|later|hours?|minutes?|min)$)/i;
+
 export type Refusal = { listed: UrgentMessage[] } & (
   { reason: "several" | "none" | "no_words" } | { reason: "ended"; ended: UrgentMessage }
 );
@@ -55,9 +58,10 @@ export function choosePage(
     const ended = known.filter(fits).at(-1);
     if (ended) return { reason: "ended", ended, listed: own };
   }
-  // A number alone is rather meant as the minutes of a snooze.
-  const isRemark = id === undefined && !/^\d+$/.test(typed.trim());
-  if (only && isRemark && !hasDeletedRival(only, known)) return { page: only };
+  const isRemark = id === undefined && !words.some((word) => TIME_WORD.test(word));
+  // A snooze or a handover would open a page again that the user has dealt with.
+  const wouldReopen = command === "defer" && !own.some(isWaiting);
+  if (only && isRemark && !wouldReopen && !hasDeletedRival(only, known)) return { page: only };
   return { reason: "none", listed: own };
 }
 

@@ -2,10 +2,12 @@ import { expect, test } from "vitest";
 import type { UrgentMessage } from "../../protocol/generated";
 import { momentText } from "../../text/time";
 import { clientZone } from "../../text/zones";
+import { changeDraft } from "../messages/composer";
 import { reactionEffect } from "../messages/reactionEffect";
 import type { Message } from "../model/state";
 import { TestClient } from "../testClient";
 import { MY_UID, only, wireMessage } from "../testFrames";
+import { submitComposer } from "./slashCommands";
 
 const MIA = { name: "mia", uid: MY_UID };
 const RINGS_AT = Date.parse("2027-03-01T03:53Z") * 1000;
@@ -75,12 +77,30 @@ test("while no page waits, a time snoozes the one that the user has taken", () =
 test.each([
   ["/ack 30m", [TAKEN, SNOOZED], "you have 2 pages"],
   ["/ack 30m @bo", [{}], "Give one time"],
-  ["/ack 30", [{}], "no page has these words"],
+  ["/ack 30", [{}], "Write a time with its unit"],
+  ["/ack nginx 30m", [TAKEN], "no page has these words"],
 ])("%s changes nothing if it is not clear", (line, pages, reason) => {
   const client = pagedAbout(...pages);
   client.submitText(line, "n1");
   expect([client.takeSent(), client.outbox()]).toEqual([[], []]);
   expect(client.lobby.note?.text).toContain(reason);
+});
+
+test.each(["/ack @bo", "/ack 30m"])("%s means no older page if a colleague takes the waiting one", (line) => {
+  const client = pagedAbout(TAKEN, { text: "CertExpiry" });
+  client.run(changeDraft, line);
+  const waiting = client.state.attention.urgent.byId("bob.2") as UrgentMessage;
+  const acknowledged_by = { name: "cy", uid: "cy" };
+  client.receive({
+    type: "urgent_messages",
+    messages: [
+      ...client.state.attention.urgent.all.filter((page) => page !== waiting),
+      { ...waiting, ...TAKEN, acknowledged_by },
+    ],
+  });
+  client.takeSent();
+  client.run(submitComposer, "n1");
+  expect([client.takeSent(), client.lobby.note?.text]).toEqual([[], "No page is waiting for you."]);
 });
 
 test("without a connection, a snooze fails, and does not become an acknowledgement", () => {

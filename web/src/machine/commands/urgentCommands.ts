@@ -59,10 +59,14 @@ export function acknowledge(
 ): ComposerNote | null {
   const { state } = context;
   const words = parseAckWords(argument);
-  if (!words) return warningNote("Nothing changed. Give one time, such as 30m, or one person, such as @bo.");
+  if (typeof words === "string") return warningNote(words);
   const { deferral } = words;
   const waiting = waitingUrgent(state);
-  const own = waiting.length > 0 ? waiting : silentPages(state, room, deferral !== undefined);
+  const shown = room.draft.targets?.pages;
+  // A colleague may have taken the page that waited when the user began to type. No other page takes its place.
+  const mayBeMeant = ({ id }: UrgentMessage) => !shown?.length || shown.includes(id);
+  const own =
+    waiting.length > 0 ? waiting : silentPages(state, room, deferral !== undefined).filter(mayBeMeant);
   const isAll = words.page.toLowerCase() === "all";
   let meant = own;
   // The banner shows which waiting page is meant, but nothing shows that of several silent ones.
@@ -75,7 +79,6 @@ export function acknowledge(
     meant = [choice.page];
   }
   if (meant.length === 0) return warningNote("No page is waiting for you.");
-  const shown = room.draft.targets?.pages;
   const seen = meant.filter((page) => !waiting.includes(page) || (shown?.includes(page.id) ?? true));
   if (seen.length === 0)
     return warningNote("A new page has arrived while you were typing. Read it, and type /ack again.");
