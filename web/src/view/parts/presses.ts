@@ -15,7 +15,7 @@ const CONTROLS = "button, a, [role=option], dialog";
 const COMPOSERS = "[data-composer], [data-thread-composer]";
 
 /** These buttons are meant to be clicked several times in a row. */
-const REPEATING = "[aria-pressed], [aria-expanded], [data-repeats]";
+const REPEATING = "[aria-expanded], [data-repeats]";
 
 /** Drops the second click of a double click everywhere, if it hits another control or would repeat a button's action. */
 export function ignoreSecondClicks(): void {
