@@ -1,4 +1,4 @@
-/** Sets a room's topic, for the header and for the command `/topic`. */
+/** Sets a room's topic, for the command `/topic`. */
 import type { ServerFrame } from "../../protocol/frames";
 import { TRANSIENT_ERRORS } from "../messages/outbox";
 import { currentRoom, isDirect } from "../model/state";

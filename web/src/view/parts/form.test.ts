@@ -20,6 +20,19 @@ test("a field that the user has left alone follows a change from elsewhere, and 
   expect(form.changes()).toEqual({ status: "on call" });
 });
 
+test("a change is outdated once its field has changed elsewhere, until the user has seen that", () => {
+  let profile = PROFILE;
+  const form = openForm(() => profile);
+  form.set("status", "on");
+  profile = { ...profile, name: "Ann Lee" };
+  expect(form.isOutdated()).toBe(false);
+  profile = { ...profile, status: "lunch" };
+  form.set("status", "on call");
+  expect([form.isOutdated(), openForm(() => profile).isOutdated()]).toEqual([true, true]);
+  form.markSeen();
+  expect(form.isOutdated()).toBe(false);
+});
+
 test("an emptied field is a change, and one that has its value again is none", () => {
   const form = openForm();
   form.set("status", "");

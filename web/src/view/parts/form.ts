@@ -16,13 +16,17 @@ export interface FormModel<Values> {
   changes: () => Partial<Values>;
   /** Whether the form still has changes with which it has opened. */
   isRestored: () => boolean;
+  /** Whether saving would replace a value from elsewhere that has arrived since the user began to change that field. */
+  isOutdated: () => boolean;
+  /** Notes that the user has seen the present values. */
+  markSeen: () => void;
   /** Drops these changes, but not what the user has typed since they were sent. */
   markSaved: (saved: Partial<Values>) => void;
   discard: () => void;
 }
 
-/** The changes of each form by its id, for one user. */
-let kept = { uid: "", forms: new Map<string, object>() };
+/** The changes of each form by its id, and the values that they replace, for one user. */
+let kept = { uid: "", forms: new Map<string, object>(), originals: new Map<string, object>() };
 
 /** `id` names the form and what it is about, such as a room. `initial` returns the values without any change. */
 export function createForm<Values extends object>(
@@ -31,8 +35,8 @@ export function createForm<Values extends object>(
   initial: () => Values,
 ): FormModel<Values> {
   const uid = untrack(() => state.me?.uid ?? "");
-  if (kept.uid !== uid) kept = { uid, forms: new Map() };
-  const { forms } = kept;
+  if (kept.uid !== uid) kept = { uid, forms: new Map(), originals: new Map() };
+  const { forms, originals } = kept;
   const [changes, setChanges] = createSignal<Partial<Values>>(forms.get(id) ?? {});
   const [isRestored, setRestored] = createSignal(forms.has(id));
   /** Stores the `edited` fields that differ from `base`. */
@@ -50,10 +54,22 @@ export function createForm<Values extends object>(
   };
   return {
     values: () => ({ ...initial(), ...changes() }),
-    set: (key, value) => keepDifferent({ ...changes(), [key]: value }, initial()),
+    set: (key, value) => {
+      if (!(key in changes())) originals.set(id, { ...originals.get(id), [key]: initial()[key] });
+      keepDifferent({ ...changes(), [key]: value }, initial());
+    },
     changes,
     isRestored,
-    markSaved: (saved) => keepDifferent(changes(), saved),
+    isOutdated: () => {
+      const original: Partial<Values> = originals.get(id) ?? {};
+      const keys = Object.keys(changes()) as (keyof Values)[];
+      return keys.some((key) => ![original[key], changes()[key]].some((one) => isSame(one, initial()[key])));
+    },
+    markSeen: () => originals.set(id, { ...initial() }),
+    markSaved: (saved) => {
+      originals.set(id, { ...originals.get(id), ...saved });
+      keepDifferent(changes(), saved);
+    },
     discard: () => keepDifferent({}, {}),
   };
 }

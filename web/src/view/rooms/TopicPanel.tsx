@@ -1,32 +1,48 @@
 /** The whole topic of a room with its links, and the form that changes it. It opens below the room's header. */
 import { createSignal, Show, untrack, type JSX } from "solid-js";
 import type { Room } from "../../machine/model/state";
-import { setTopic } from "../../machine/rooms/topic";
 import { useChat } from "../context";
 import { MessageText } from "../messages/MessageText";
+import { useRequests } from "../parts/accountParts";
 import { createForm } from "../parts/form";
+import { createPressGuard } from "../parts/presses";
+import { Problem } from "../parts/Problem";
 import { RestoredNote } from "../parts/RestoredNote";
 
 /** The maximum length of a topic that the server accepts, in Unicode scalar values. */
 const TOPIC_CHARS_MAX = 300;
 
 export function TopicPanel(props: { room: Room; close: () => void }): JSX.Element {
-  const { state, run } = useChat();
+  const { state } = useChat();
+  const { request, problem, forgetRefusal, isBusy } = useRequests();
   const form = createForm(
     state,
     untrack(() => `topic of ${props.room.name}`),
     () => ({ topic: props.room.topic }),
   );
   const [isEditing, setEditing] = createSignal(untrack(() => props.room.topic === "" || form.isRestored()));
+  let panel!: HTMLElement;
   const cancel = () => {
     form.discard();
     props.close();
   };
-  const save = (event: Event) => {
+  const [question, setQuestion] = createSignal("");
+  const isSettling = createPressGuard(question);
+  const askBeforeReplacing = () => {
+    form.markSeen();
+    forgetRefusal();
+    const change = props.room.topic === "" ? "removed" : `changed to “${props.room.topic}”`;
+    setQuestion(`The topic was ${change} meanwhile. Save again to replace that.`);
+  };
+  const save = async (event: Event) => {
     event.preventDefault();
-    const { topic } = form.changes();
-    if (topic !== undefined) run(setTopic, topic);
-    cancel();
+    if (isBusy() || isSettling()) return;
+    if (form.isOutdated()) return askBeforeReplacing();
+    const { topic } = form.values();
+    if (topic.trim() === props.room.topic) return cancel();
+    if (!(await request("topic", { type: "topic", room: props.room.name, topic: topic.trim() }))) return;
+    form.markSaved({ topic });
+    if (panel.isConnected && form.changes().topic === undefined) props.close();
   };
   const onInput = ({ currentTarget: field }: { currentTarget: HTMLTextAreaElement }) => {
     // Limits the length here and not with `maxlength`, which would count an emoji as two characters.
@@ -36,6 +52,7 @@ export function TopicPanel(props: { room: Room; close: () => void }): JSX.Elemen
   };
   return (
     <section
+      ref={panel}
       aria-label="About this room"
       class="max-h-2/5 flex-none overflow-y-auto border-b border-line bg-shade px-4 py-2 text-sm"
       onKeyDown={(event) => event.key === "Escape" && cancel()}
@@ -63,10 +80,13 @@ export function TopicPanel(props: { room: Room; close: () => void }): JSX.Elemen
             aria-label="Topic"
             value={form.values().topic}
             onInput={onInput}
-            onKeyDown={(event) => event.key === "Enter" && save(event)}
+            onKeyDown={(event) => event.key === "Enter" && void save(event)}
           />
           <RestoredNote form={form} />
-          <button class="text-button font-semibold">Save topic</button>
+          <Problem text={problem() ?? question()} />
+          <button class="text-button font-semibold" aria-disabled={isBusy() || isSettling()}>
+            Save topic
+          </button>
           <button type="button" class="text-button" onClick={cancel}>
             Cancel
           </button>
