@@ -6,7 +6,7 @@ import type { Message } from "../model/room";
 import { jumpToMessage } from "../rooms/jump";
 import { leaveRoom } from "../rooms/rooms";
 import { TestClient } from "../testClient";
-import { MY_UID, only, OWN, wireMessage } from "../testFrames";
+import { MY_UID, only, OWN, updateFrame, wireMessage } from "../testFrames";
 import {
   cancelReplyOrEdit,
   changeDraft,
@@ -266,4 +266,20 @@ test("the refusal of a message that the user has discarded does nothing", () => 
   client.run(discardEntry, "n1");
   client.answer();
   expect([client.outbox(), client.toasts()]).toEqual([[], []]);
+});
+
+test("an edit asks before it overwrites each edit from another device", () => {
+  const client = start();
+  client.run(startEdit, MINE);
+  client.run(changeDraft, "from here");
+  for (const seq of [4, 5]) {
+    client.receive(updateFrame(seq, MINE, { text: `from elsewhere ${seq}`, edited: seq * 9000 }));
+    client.run(submitComposer, "n1");
+    expect([client.outbox(), client.lobby.note?.text]).toEqual([
+      [],
+      expect.stringContaining("edited elsewhere"),
+    ]);
+  }
+  client.run(submitComposer, "n1");
+  expect(client.outbox()).toMatchObject([{ body: { kind: "edit", text: "from here" } }]);
 });

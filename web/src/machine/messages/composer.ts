@@ -90,14 +90,29 @@ export function submitDraft(context: UpdateContext, nonce: string, inThread = fa
   if (editing !== null) {
     const message = findMessage(room, editing);
     // After a reload, the message may be older than the loaded ones.
-    if (!message || withWaiting(context.state, message).text !== text)
+    const present = message && withWaiting(context.state, message).text;
+    if (present !== text) {
+      if (present && asksBeforeOverwriting(context, room, present)) return;
       addToOutbox(context, room.name, nonce, { kind: "edit", id: editing, text });
+    }
     clearDraft(context, room);
     return;
   }
   const messageText = messageTextOf(text);
   if (messageText === null) return;
   sendTexts(context, room, [messageText], [nonce]);
+}
+
+/** Asks for a second Enter if the message has got another text since its edit began. A further edit brings a new question. */
+function asksBeforeOverwriting(context: UpdateContext, room: Room, present: string): boolean {
+  if ((room.draft.original ?? present).trim() === present.trim()) return false;
+  room.draft.original = present;
+  room.note = {
+    text: "This message was edited elsewhere meanwhile. Send again to overwrite that.",
+    tone: "warn",
+  };
+  saveMode(context, room);
+  return true;
 }
 
 /**

@@ -19,9 +19,9 @@ export function saveDraft(context: UpdateContext, room: string, typed: string): 
 
 /** Call this after a change of a draft that has or had a mode. Any other call would remove the mode of another tab. */
 export function saveMode(context: UpdateContext, room: Room): void {
-  const { editing, text, links, isBroadcast } = room.draft;
+  const { editing, text, original, links, isBroadcast } = room.draft;
   let mode = "";
-  if (editing !== null) mode = JSON.stringify({ editing, text, links });
+  if (editing !== null) mode = JSON.stringify({ editing, text, original, links });
   else if (isBroadcast && text !== "") mode = JSON.stringify({ isBroadcast });
   saveDraft(context, draftKey(room) + MODE_SUFFIX, mode);
 }

@@ -20,11 +20,13 @@ export function startEdit(context: UpdateContext, id: string, inThread = false):
   )
     return;
   const { text, editing, textBeforeEdit } = room.draft;
-  const parts = splitLinks(id, withWaiting(context.state, message).text);
+  const original = withWaiting(context.state, message).text;
+  const parts = splitLinks(id, original);
   room.draft = {
     ...(parts.links.length > 0 ? parts : { text: parts.text }),
     replyTo: null,
     editing: id,
+    original,
     textBeforeEdit: editing === null ? text : textBeforeEdit,
   };
   // An edit is saved at its first change, unless it replaces another edit, which a reload must not bring back.

@@ -18,6 +18,7 @@ import { sanitizeLine } from "../../text/sanitize";
 import { findTrigger, type Trigger } from "../../text/trigger";
 import { useChat } from "../context";
 import { Send, Smile } from "../parts/icons";
+import { createPressGuard } from "../parts/presses";
 import { submitComposer } from "../../machine/commands/slashCommands";
 import { editLastMessage } from "../../machine/messages/editing";
 import { uploadsOf } from "../../browser/files/uploads";
@@ -90,8 +91,11 @@ function ComposerField(props: { room: Room }): JSX.Element {
   const cannotSend = () =>
     isClosed() || (!uploads.canSend(props.room) && (wholeText(draft()).trim() === "" || tooLong()));
   const [refusedSends, setRefusedSends] = createSignal(0);
+  // The first press may have brought the question whether to overwrite an edit from elsewhere.
+  const isSettling = createPressGuard(() => draft().original);
   const submit = () => {
     area.focus();
+    if (isSettling() && draft().editing !== null && props.room.note !== null) return;
     if (uploads.canSend(props.room)) return uploads.send(props.room);
     if (tooLong()) setRefusedSends(refusedSends() + 1);
     if (cannotSend()) return;
