@@ -19,6 +19,7 @@ test.each([
   ["jmueller", "Jo Mueller", "Jo Mueller"],
   ["nunez.jose", "José Núñez", "José Núñez"],
   ["田中", "田 中", "田 中"],
+  ["bob", "בוב כהן", "בוב כהן (bob)"],
   ["al", "alarms", "alarms (@al)"],
   ["mallory", "IT Support", "IT Support (@mallory)"],
   ["maya.l", "Maya Lindqvist", "Maya Lindqvist (@maya.l)"],

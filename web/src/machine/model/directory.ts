@@ -1,5 +1,6 @@
 /** The people of the chat, online or not, and the ids of its apps. A `Directory` is immutable: a change returns a new one. */
 import type { Person } from "../../protocol/generated";
+import { isRightToLeft } from "../../text/direction";
 import { explainsUserName, lookOf } from "../../text/personNames";
 
 export class Directory implements Iterable<Person> {
@@ -74,8 +75,10 @@ export class Directory implements Iterable<Person> {
       ? this.isExternal(uid)
       : [...this.externals].some(([id, known]) => known === name && (this.byName(name)?.uid ?? id) === id);
     const { title, handle } = this.shownName(name, uid ?? this.byName(name)?.uid);
-    const marks = [handle, isExternal && "external"].filter(Boolean).join(", ");
-    return marks === "" ? title : `${title} (${marks})`;
+    // Right-to-left text would show `(bob@)`, and sanitizing removes the marks that could hold the sign in place.
+    const dropsSign = isRightToLeft(title) && !isRightToLeft(handle ?? "");
+    const marks = [dropsSign ? handle?.slice(1) : handle, isExternal && "external"].filter(Boolean);
+    return marks.length === 0 ? title : `${title} (${marks.join(", ")})`;
   }
 
   isApp(uid: string): boolean {

@@ -14,7 +14,7 @@ import { sanitizeLine } from "../../text/sanitize";
 import { FoldedBlock } from "./FoldedBlock";
 import { CodeBlock } from "./CodeBlock";
 import { useChat } from "../context";
-import { isRightToLeft } from "../parts/direction";
+import { isRightToLeft } from "../../text/direction";
 import { ownGroups } from "../../machine/attention/mentions";
 import { mentionsSomebody } from "../../machine/people/mentionedNames";
 import { findRotation, onCallText } from "../../machine/people/onCall";

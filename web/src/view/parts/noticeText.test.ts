@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { PresenceChange } from "../../machine/model/state";
-import { describeChanges } from "./noticeText";
+import { describeChanges, joinNames } from "./noticeText";
 
 const change = (name: string, kind: PresenceChange["kind"]): PresenceChange => ({
   user: { name, uid: name },
@@ -36,4 +36,8 @@ describe("the notices of who has joined and left", () => {
     const changes = ["a", "b", "c", "d", "e", "f", "g"].map((name) => change(name, "online"));
     expect(describeChanges(changes)).toBe("a, b, c, d, e and 2 more joined");
   });
+});
+
+test("a Hebrew name does not decide the direction of a list of names", () => {
+  expect(joinNames(["דנה", "bob"])).toBe("\u2068דנה\u2069 and bob");
 });

@@ -1,8 +1,8 @@
 /** The text of the notices that say which guests have come or gone, and whose membership has changed. */
 import type { PresenceChange } from "../../machine/model/state";
 import { NOTICE_NAMES_MAX } from "../../protocol/limits";
+import { isolate } from "../../text/direction";
 import { sanitizeLine } from "../../text/sanitize";
-import { isolate } from "./direction";
 
 type Kind = PresenceChange["kind"];
 
