@@ -7,6 +7,8 @@ import { freePlace, subscribe } from "../model/subscriptions";
 import type { Run } from "../model/actionTypes";
 import type { OnAnswer, UpdateContext } from "../model/updateContext";
 
+export const NO_CONNECTION = "There is no connection at the moment.";
+
 /** Sends a request, and calls `onAnswer` with the server's answer, or with an error frame if no answer arrives. */
 export function requestAnswer<R extends ClientFrame>(
   context: UpdateContext,
@@ -29,8 +31,7 @@ export function requestWithToast(context: UpdateContext, frame: ClientFrame, suc
 }
 
 function requestOnce(context: UpdateContext, frame: ClientFrame, onAnswer: OnAnswer<ServerFrame>): void {
-  if (context.state.connection.phase !== "up")
-    return onAnswer(problem("There is no connection at the moment."), context);
+  if (context.state.connection.phase !== "up") return onAnswer(problem(NO_CONNECTION), context);
   if (frame.type === "create") freePlace(context);
   else if ("room" in frame && frame.room) subscribe(context, frame.room);
   context.request(frame, {

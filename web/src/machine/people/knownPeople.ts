@@ -33,7 +33,9 @@ export function knownPeople({ me, rooms, directory }: State): KnownPerson[] {
     for (const item of timeline.slice(Math.max(0, timeline.length - RECENT_MESSAGES), timeline.length))
       if (item.kind === "message" && !item.deleted)
         add(directory.byUid(item.uid)?.name ?? item.from, item.uid);
-  for (const { name } of rooms) if (isDirect(name) && !name.startsWith("@=")) add(name.slice(1), null);
+  for (const { name, people } of rooms)
+    if (isDirect(name) && !name.startsWith("@=") && !people.some(({ uid }) => directory.isApp(uid)))
+      add(name.slice(1), null);
   return [...found.values()];
 }
 

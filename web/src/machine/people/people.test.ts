@@ -51,6 +51,13 @@ test("an author whose messages are all deleted is not suggested", () => {
   expect(isSuggested()).toBe(false);
 });
 
+test("an app that has written to the user is not suggested", () => {
+  const { state } = TestClient.member();
+  state.directory = state.directory.updated([], ["app1"]);
+  state.rooms.push({ ...newRoom("@alarms"), people: [{ name: "alarms", uid: "app1" }] });
+  expect(knownPeople(state).map(({ name }) => name)).not.toContain("alarms");
+});
+
 test("a room's members are read in pages, follow notices, and are listed after those who are online", () => {
   const client = TestClient.member();
   const { state, lobby } = client;

@@ -1,7 +1,7 @@
 /** Parts that several account dialogs share. */
-import { createSignal, Show, type JSX } from "solid-js";
+import { createEffect, createSignal, Show, type JSX } from "solid-js";
 import { getsPush } from "../../browser/signOut";
-import { ask } from "../../machine/people/accountRequests";
+import { ask, NO_CONNECTION } from "../../machine/people/accountRequests";
 import type { Overlay } from "../../machine/model/state";
 import { overlayBelow, setOverlay } from "../../machine/panels/ui";
 import type { AnswerType, ClientFrame, Frame, ServerFrame } from "../../protocol/frames";
@@ -51,8 +51,13 @@ export function useClose(back?: Overlay): () => void {
  * which the dialog shows.
  */
 export function useRequests() {
-  const { run } = useChat();
+  const { state, run } = useChat();
   const [refusal, setRefusal] = createSignal<Frame<"error"> | null>(null);
+  createEffect(() => {
+    const error = refusal();
+    if (error?.message === NO_CONNECTION && state.connection.phase === "up")
+      setRefusal({ ...error, message: "The connection is back. Please try again." });
+  });
   const [isBusy, setBusy] = createSignal(false);
   /** Waits for the answer to a request. Returns null if the request has failed. */
   const wait = async <T extends ServerFrame>(pending: Promise<T | Frame<"error">>): Promise<T | null> => {

@@ -104,15 +104,19 @@ export function SearchPanel(): JSX.Element {
             Find
           </button>
         </div>
-        <label class="mt-2 flex min-h-6 items-center gap-2 text-sm text-muted">
-          <input
-            type="checkbox"
-            class="size-4 accent-accent"
-            checked={onlyCurrentRoom()}
-            onChange={(event) => setOnlyCurrentRoom(event.currentTarget.checked)}
-          />
-          <span class="remote min-w-0 truncate">Only in {sanitizeLine(placeName(state, state.current))}</span>
-        </label>
+        <Show when={state.current !== ""}>
+          <label class="mt-2 flex min-h-6 items-center gap-2 text-sm text-muted">
+            <input
+              type="checkbox"
+              class="size-4 accent-accent"
+              checked={onlyCurrentRoom()}
+              onChange={(event) => setOnlyCurrentRoom(event.currentTarget.checked)}
+            />
+            <span class="remote min-w-0 truncate">
+              Only in {sanitizeLine(placeName(state, state.current))}
+            </span>
+          </label>
+        </Show>
       </form>
       <SearchResults query={search.query} />
     </aside>

@@ -27,7 +27,7 @@ export function ConnectionStatus(): JSX.Element {
   const node = () => sanitizeLine(state.connection.node) || "the server";
   const isGood = () => now() === "online" || now() === "polling";
   // These states can last, and have a bar. A phone needs the space for the room's name.
-  const hasBar = () => now() === "cut_off" || now() === "not_saving";
+  const hasBar = () => now() !== "connecting" || state.offline.isShown;
   const connected = () => `Connected to ${node()}${now() === "polling" ? ", polling" : ""}`;
   return (
     <div
