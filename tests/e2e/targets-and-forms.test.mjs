@@ -189,3 +189,25 @@ test("without a connection, the topic's form stays open, and a phone still shows
   await page.getByRole("button", { name: "Save topic", exact: true }).click();
   await page.getByRole("button", { name: "tea", exact: true }).waitFor();
 });
+
+test("an edit that has waited returns to the composer if another device has edited the message", async ({ browser, on_end }) => {
+  const team = await empty_team(browser, on_end, { is_restartable: true });
+  await (await team.member("ann", "lobby")).send("first words");
+  const page = await team.sign_in("ann");
+  const composer = page.getByRole("textbox", { name: "Message" });
+  await article(page, "first words").waitFor();
+  await team.stop_servers();
+  await page.getByRole("button", { name: "Try now" }).waitFor();
+  await say(page, "/edit from the train");
+  await page.getByText("Waiting to be sent: your edit").waitFor();
+  await page.goto("about:blank");
+
+  await team.start_servers();
+  const other = await team.sign_in("ann");
+  await article(other, "first words").waitFor();
+  await say(other, "/edit from the desk");
+  await article(other, "from the desk").getByText("edited").waitFor();
+  await page.goto(team.url);
+  await expect(composer).toHaveValue("from the train");
+  await article(page, "from the desk").waitFor();
+});

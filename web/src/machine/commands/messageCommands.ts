@@ -28,6 +28,7 @@ import { changeDraft, clearDraft, deleteMessage, toggleReaction } from "../messa
 import { startEdit } from "../messages/editing";
 import { goToNewest } from "../messages/history";
 import { acknowledgeUrgent, addToOutbox } from "../messages/outbox";
+import { waitingText } from "../messages/waiting";
 import { reactionEffect } from "../messages/reactionEffect";
 import { saveMessage, setReminder } from "../messages/saving";
 import { setOverlay } from "../panels/ui";
@@ -126,6 +127,7 @@ export const edit: RunCommand = (context, room, text, nonce) => {
       kind: "edit",
       id: message.id,
       text: wholeText({ text, links }),
+      original: waitingText(context.state, message.id) ?? message.text,
     });
   }
   return null;

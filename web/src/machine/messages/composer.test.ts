@@ -283,3 +283,26 @@ test("an edit asks before it overwrites each edit from another device", () => {
   client.run(submitComposer, "n1");
   expect(client.outbox()).toMatchObject([{ body: { kind: "edit", text: "from here" } }]);
 });
+
+/** Edits the user's message without a connection, once with each text, and returns the edits that reach the node. */
+function editOffline(client: TestClient, texts: string[], textAtNode: string) {
+  const message = wireMessage(1, { ...OWN, text: textAtNode });
+  client.node.override("linked_message", () => ({ type: "linked_message", message }));
+  client.loseConnection();
+  for (const text of texts) {
+    client.run(startEdit, MINE);
+    client.submitText(text, text);
+  }
+  client.advance(500);
+  return only("edit", [...client.connect(), ...client.settle()]);
+}
+
+test("an edit that has waited is sent if the message is as it was", () => {
+  expect(editOffline(start(), ["first"], "@lean or @lean?")).toMatchObject([{ text: "first" }]);
+});
+
+test("of the edits that have waited, the last returns to the composer if another device has edited the message", () => {
+  const client = start();
+  expect(editOffline(client, ["first", "second"], "from elsewhere")).toEqual([]);
+  expect([client.outbox(), client.lobby.draft]).toMatchObject([[], { editing: MINE, text: "second" }]);
+});

@@ -93,7 +93,12 @@ export function submitDraft(context: UpdateContext, nonce: string, inThread = fa
     const present = message && withWaiting(context.state, message).text;
     if (present !== text) {
       if (present && asksBeforeOverwriting(context, room, present)) return;
-      addToOutbox(context, room.name, nonce, { kind: "edit", id: editing, text });
+      addToOutbox(context, room.name, nonce, {
+        kind: "edit",
+        id: editing,
+        text,
+        original: present ?? room.draft.original,
+      });
     }
     clearDraft(context, room);
     return;

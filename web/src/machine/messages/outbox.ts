@@ -15,6 +15,7 @@ import {
   hasNode,
   isDirect,
   nodeTime,
+  placeName,
   type Message,
   type OutboxEntry,
   type State,
@@ -27,6 +28,7 @@ import { endEditOfDeleted } from "./drafts";
 import { convertEmojiNames, waitsForEmojiNames } from "./emojiConversion";
 import { subscribe } from "../model/subscriptions";
 import { addUnreplicated } from "./unreplicated";
+import { waitingEntries } from "./waiting";
 
 export { TRANSIENT_ERRORS };
 
@@ -99,9 +101,41 @@ export function flushOutbox(context: UpdateContext): void {
     entry.sentAt = context.now;
     if (entry.body.kind === "remind")
       entry.body.at = Math.round(Math.max(entry.body.at, nodeTime(state) + OVERDUE_REMINDER_US));
-    const newestTs = room?.history.newestTs ?? 0;
-    context.request(toFrame(entry, newestTs), { kind: "outbox_entry", nonce: entry.nonce });
+    const { body } = entry;
+    if (body.kind === "edit" && body.original !== undefined && entry.made < context.now)
+      sendUnlessOutdated(context, entry.nonce, body.id);
+    else sendEntry(context, entry);
   }
+}
+
+function sendEntry(context: UpdateContext, entry: OutboxEntry): void {
+  const newestTs = findRoom(context.state, entry.room)?.history.newestTs ?? 0;
+  context.request(toFrame(entry, newestTs), { kind: "outbox_entry", nonce: entry.nonce });
+}
+
+/** Another device may have edited the message while this edit waited. The edit then returns to the composer. */
+function sendUnlessOutdated(context: UpdateContext, nonce: string, id: string): void {
+  context.ask({ type: "linked_message", id }, (answer, context) => {
+    const { state } = context;
+    const entry = findOutboxEntry(state, nonce);
+    if (entry?.body.kind !== "edit") return;
+    if (!answer || (answer.type === "error" && TRANSIENT_ERRORS.has(answer.code)))
+      return postpone(context, entry);
+    const present = answer.type === "linked_message" ? answer.message.text?.trim() : undefined;
+    const expected = [entry.body.original, entry.body.text];
+    if (!present || expected.some((text) => text?.trim() === present)) return sendEntry(context, entry);
+    const lastEdit = waitingEntries(state, id).findLast(({ body }) => body.kind === "edit");
+    if (lastEdit !== entry) return dropEntry(context, nonce);
+    // The composer holds only one edit.
+    if (findRoom(state, entry.room)?.draft.editing) return postpone(context, entry);
+    const message = `Your edit in ${placeName(state, entry.room)} was not saved, because the message was edited elsewhere meanwhile.`;
+    onEntryRefused(context, nonce, { type: "error", code: "forbidden", message });
+  });
+}
+
+function postpone(context: UpdateContext, entry: OutboxEntry, waitMs = RETRY_WAIT_MS): void {
+  entry.sentAt = null;
+  entry.notBefore = context.now + waitMs;
 }
 
 /** Ends an entry's wait if the table has come, or is too late. From then on, every attempt sends the same text. */
@@ -211,11 +245,7 @@ export function removeEntry(state: State, nonce: string): boolean {
 export function onEntryRefused(context: UpdateContext, nonce: string, error: Frame<"error">): void {
   const entry = findOutboxEntry(context.state, nonce);
   if (!entry) return;
-  if (TRANSIENT_ERRORS.has(error.code)) {
-    entry.sentAt = null;
-    entry.notBefore = context.now + (error.retry_after_ms ?? RETRY_WAIT_MS);
-    return;
-  }
+  if (TRANSIENT_ERRORS.has(error.code)) return postpone(context, entry, error.retry_after_ms);
   const isMuted = error.code === "forbidden" && error.retry_after_ms !== undefined;
   const message = isMuted
     ? `You are silenced until ${momentText(context.now + (error.retry_after_ms ?? 0), context.now)}: you can read, but not write.`
@@ -237,7 +267,13 @@ export function onEntryRefused(context: UpdateContext, nonce: string, error: Fra
   else {
     // Puts the text of a refused edit back into the composer, because it would otherwise be lost.
     if (body.kind === "edit" && room && room.draft.editing === null)
-      room.draft = { text: body.text, replyTo: null, editing: body.id, textBeforeEdit: room.draft.text };
+      room.draft = {
+        text: body.text,
+        replyTo: null,
+        editing: body.id,
+        original: body.original,
+        textBeforeEdit: room.draft.text,
+      };
     if (body.kind === "edit" && room?.draft.editing === body.id && error.code === "no_such_message")
       endEditOfDeleted(context, room);
     dropEntry(context, nonce);

@@ -33,7 +33,8 @@ export interface OutboxEntry {
     | { kind: "broadcast_reply"; id: string }
     | { kind: "remind"; id: string; at: number }
     | { kind: "acknowledge"; id: string }
-    | { kind: "edit"; id: string; text: string }
+    /** `original` is the text that the user means to replace. */
+    | { kind: "edit"; id: string; text: string; original?: string | undefined }
     | { kind: "delete"; id: string }
     | { kind: "react"; id: string; emoji: string; on: boolean };
   /**

@@ -87,7 +87,7 @@ export interface Draft {
   /** The unsent text that was in the composer before the user began the edit. */
   textBeforeEdit: string;
   /** The text that the edit replaces, as far as the user knows. */
-  original?: string;
+  original?: string | undefined;
   /** The links to the files of the edited message. The composer shows them apart from `text`. */
   links?: string[];
   /** Whether this reply is also to be sent to the room. */
