@@ -1,8 +1,9 @@
 // The service worker. It keeps a copy of the web app for starts without a network, shows pushed notifications, opens
-// their rooms or acknowledges their pages, and replaces a subscription that the browser has lost. It stores no messages.
+// their rooms, acknowledges or snoozes their pages, and replaces a subscription that the browser has lost. It stores no
+// messages.
 
 /** The build replaces this line: see `listFilesInWorker` in vite.config.ts. */
-const BUILD = {"hash":"2694799bf8082e2c","script":"assets/index-Cqp2knF_.js","assets":["assets/ArchivedBar-CjIsQ-RU.js","assets/AttachedFiles-BkqXKbxV.js","assets/ClosedLinks-D_A-pqqd.js","assets/CodeField-B-dB89yu.js","assets/CodeForm-HlkcGs6b.js","assets/Dialogs-SZlPFuHy.js","assets/EmojiPicker-CZ-Q580p.js","assets/FormattingBar-C7NhTmSI.js","assets/ListPanels-DTfEYdz4.js","assets/NewPersonForm-CFD6zLx5.js","assets/NonMembersNotice-cR5b6gF8.js","assets/PageAgain-BnlZNWwT.js","assets/RestoredBar-BJCW5Ktd.js","assets/RestoredNote-C1MhrHEY.js","assets/SearchPanel-BNs57UDw.js","assets/SetupSteps-BS2ydweJ.js","assets/ShortcutsHelp-CUSn0ISy.js","assets/Switcher-CMjP6MG7.js","assets/TopicPanel-DSQATPHd.js","assets/TrialGuide-BLO6hhK9.js","assets/UncalledWords-B_v989zs.js","assets/UnreadButtons-BAN2m5xR.js","assets/UnsentTexts-OlfU7RuJ.js","assets/codeHighlight-DwymI5sN.js","assets/commandHelp-DWj2rlJT.js","assets/emoji-D_bFDHAV.js","assets/emojiNames-TjIfCTwi.js","assets/index-Cqp2knF_.js","assets/index-YZCfXA6g.css","assets/qrCode-kf000d22.js","assets/rolldown-runtime-BLXQ4ufn.js","assets/switcherItems-NHokuihL.js","assets/useListChanges-juz37Sj5.js"]};
+const BUILD = {"hash":"656e9c0e0cfe9a99","script":"assets/index-DMUqPof3.js","assets":["assets/ArchivedBar-bHkNuTY5.js","assets/AttachedFiles-ByAlKtJj.js","assets/ClosedLinks-DFnNs0cl.js","assets/CodeField-CMnryWyp.js","assets/CodeForm-DPJ7u-Tq.js","assets/Dialogs-DVrUjAnU.js","assets/EmojiPicker-CgF2XET_.js","assets/FormattingBar-CNjCiwZH.js","assets/ListPanels-B6s3iEiU.js","assets/LongTextBar-BI8i7cl3.js","assets/MessageCard-DYQkwJt8.js","assets/Modal-CM980xT-.js","assets/NewPersonForm-Ba5AHdxu.js","assets/NonMembersNotice-BXvJ4BCF.js","assets/PageAgain-dBp-Y_SL.js","assets/RestoredBar-DFzZPtsp.js","assets/RestoredNote-D21zoz_f.js","assets/SearchPanel-CzmVJJ2o.js","assets/SetupSteps-CvFO8QeS.js","assets/ShortcutsHelp-C3J5rcW2.js","assets/Switcher-Df53s9bm.js","assets/Thumbnail-D-QaSjHY.js","assets/TopicPanel-CoMPPjSo.js","assets/TrialGuide-B_4eF114.js","assets/UncalledWords-BxGzQ-4U.js","assets/UnreadButtons-DVBXk8k-.js","assets/UnsentTexts-CWFMy1_c.js","assets/UploadNotes-Cr530kze.js","assets/accountParts-BJygNmEk.js","assets/codeHighlight-DwymI5sN.js","assets/commandHelp-J4E-n12b.js","assets/emoji-kbInU3VM.js","assets/emojiNames-TjIfCTwi.js","assets/fileContents-C1N2Bg2r.js","assets/htmlToMarkdown-DPKM5z5W.js","assets/index-DMUqPof3.js","assets/index-FYETOgCD.css","assets/qrCode-kf000d22.js","assets/rolldown-runtime-BLXQ4ufn.js","assets/switcherItems-eIMc_FqZ.js","assets/useListChanges-DIBifsTO.js"]};
 
 /**
  * The web app's address. A proxy may serve the chat below a path, beside other chats that share the browser's caches.
@@ -33,6 +34,11 @@ const RENEW_TIMEOUT_MS = 6000;
 /** A bridge waits 12 s for a node, and a browser may first try a dead machine. */
 const ACK_TIMEOUT_MS = 25_000;
 
+/** A notification's buttons. Each posts the notification's token to the bridge's path that its `action` names. */
+const ACKNOWLEDGE = { action: "ack", title: "Acknowledge" };
+const SNOOZE = { action: "snooze", title: "30 min" };
+const FAILURE_TITLES = { ack: "Not acknowledged", snooze: "Not snoozed" };
+
 addEventListener("install", (event) => event.waitUntil(saveCopy().then(() => skipWaiting())));
 
 // The tab of a first visit gets its further parts from the copy too.
@@ -59,7 +65,9 @@ addEventListener("pushsubscriptionchange", (event) => event.waitUntil(keepSubscr
 addEventListener("notificationclick", (event) => {
   event.notification.close();
   const { room = "", ack = "" } = event.notification.data ?? {};
-  event.waitUntil(event.action === "ack" ? acknowledge(room, ack) : openRoom(room, ack));
+  event.waitUntil(
+    event.action in FAILURE_TITLES ? pressButton(event.action, room, ack) : openRoom(room, ack),
+  );
 });
 
 /** Saves the whole web app or fails, in which case the browser keeps the previous worker and tries again later. */
@@ -179,17 +187,22 @@ async function replaceNotification({
     ...(requireInteraction && { requireInteraction }),
     silent,
     icon,
-    ...(ack && { actions: [{ action: "ack", title: "Acknowledge" }] }),
+    ...(ack && { actions: hasPages(ack) ? [ACKNOWLEDGE, SNOOZE] : [ACKNOWLEDGE] }),
     data: { room, isPushed: true, ...(ack && { ack }) },
   });
 }
 
-/** After a failure, a new notification says so and has the button again. */
-async function acknowledge(room, ack) {
+/** A token is `UID.DEVICE.SENT.PAGES.MAC`, and that of a test has no pages. */
+function hasPages(token) {
+  return Boolean(token.split(".")[3]);
+}
+
+/** After a failure, a new notification says so and has the buttons again. */
+async function pressButton(action, room, ack) {
   let body = "The chat cannot be reached.";
   try {
     const signal = AbortSignal.timeout(ACK_TIMEOUT_MS);
-    const answer = await fetch(new URL("ack", WEB_URL), {
+    const answer = await fetch(new URL(action, WEB_URL), {
       method: "POST",
       body: ack,
       redirect: "error",
@@ -199,11 +212,13 @@ async function acknowledge(room, ack) {
     const isOfBridge = answer.headers.get("content-type")?.startsWith("text/plain");
     if (isOfBridge && answer.ok) return;
     body = isOfBridge ? await answer.text() : `The server has answered with status ${answer.status}.`;
+    if (action === "snooze" && [404, 405].includes(answer.status))
+      body = "The server is too old for this: it needs an upgrade.";
   } catch {
     // The notification has the reason.
   }
   await showPush({
-    title: "Not acknowledged",
+    title: FAILURE_TITLES[action],
     body,
     tag: "ack failed",
     room,
