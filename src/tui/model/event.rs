@@ -139,6 +139,10 @@ pub enum OutboxChange {
     Edit {
         id: MessageId,
         text: Text,
+        /// The text that the user saw, if they made the edit without a connection. The edit is held back until the client
+        /// has compared this with the node's text.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        replaces: Option<String>,
     },
     Delete {
         id: MessageId,
@@ -171,7 +175,7 @@ impl OutboxChange {
     pub fn frame(self, room: RoomRef, nonce: Option<Nonce>) -> ClientFrame {
         let after = None;
         match self {
-            OutboxChange::Edit { id, text } => ClientFrame::Edit {
+            OutboxChange::Edit { id, text, .. } => ClientFrame::Edit {
                 room,
                 id,
                 text,

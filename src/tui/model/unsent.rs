@@ -167,7 +167,7 @@ fn changes_of<'a>(
 pub fn pending_text<'a>(state: &'a State, id: &MessageId) -> Option<&'a str> {
     let mut changes = changes(state).rev();
     changes.find_map(|(_, change)| match change {
-        OutboxChange::Edit { id: of, text } if of == id => Some(text.as_str()),
+        OutboxChange::Edit { id: of, text, .. } if of == id => Some(text.as_str()),
         _ => None,
     })
 }

@@ -69,6 +69,7 @@ mod tests {
             OutboxChange::Edit {
                 id: id.clone(),
                 text: text.clone(),
+                replaces: Some("one line".to_owned()),
             },
             OutboxChange::Delete { id: id.clone() },
             OutboxChange::React {

@@ -42,7 +42,7 @@ fn changes_made_offline_are_sent_with_the_same_nonces_after_a_restart() {
     alice.offline();
     alice.submit("/react 🎉");
     alice.submit("/topic tea and cake");
-    alice.submit("/edit hello");
+    alice.submit("/react 👍");
     alice.submit("/delete");
     assert!(alice.screen().contains("4 waiting"), "{}", alice.screen());
     let (left, commands) = alice.take_output();

@@ -21,7 +21,7 @@ use crate::rooms::departure::Departure;
 use crate::rooms::{membership, places, private_rooms, unknown_room};
 use crate::text::sanitize::sanitize_text;
 use crate::unread::counts;
-use crate::writing::{changes, outbox, sending};
+use crate::writing::{changes, held_edits, outbox, sending};
 use crate::{commands, monitor};
 
 pub fn handle(state: &mut State, event: ClientEvent) {
@@ -151,6 +151,7 @@ fn connected(state: &mut State, session: Session) {
         outbox::send_all(state);
         look_up_code_at_start(state);
     }
+    held_edits::compare_all(state);
     // Send the read markers before the request for the unread counts, which the node computes from them.
     read_marker::resend_markers(state, another);
     counts::session_started(state);

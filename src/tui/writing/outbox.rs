@@ -19,8 +19,11 @@ impl OutboxEntry {
         uid.or_else(|| RoomRef::parse(&self.room).ok())
     }
 
-    /// Returns `None` while the message waits for its files.
-    fn write_command(&mut self, files: &mut Files, now: Ts) -> Option<Command> {
+    /// Returns `None` while the message waits for its files, or the edit is held back.
+    pub(super) fn write_command(&mut self, files: &mut Files, now: Ts) -> Option<Command> {
+        if self.held_edit().is_some() {
+            return None;
+        }
         if let (Some(files), OutboxContent::Message { text, .. }) =
             (files.of_message_mut(&self.nonce), &mut self.what)
         {

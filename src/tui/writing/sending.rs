@@ -11,6 +11,7 @@ use chat_protocol::typed_line::TypedLine;
 use chat_protocol::{MessageId, Nonce, Text};
 
 use super::changes;
+use super::held_edits;
 use super::outbox;
 use crate::conversation;
 use crate::input::composer::Purpose;
@@ -89,10 +90,14 @@ pub fn edit(state: &mut State, id: MessageId, text: &str) -> Outcome {
     let (words, files) = file_lines::split(&id, text);
     let lines = files.iter().map(|file| &*file.line);
     let text = parse(&file_lines::join(&close_fences(words), lines))?;
-    if present_text(state, &id) == Some(text.as_str()) {
+    let present = present_text(state, &id);
+    if present == Some(text.as_str()) {
         return Ok(());
     }
-    changes::submit(state, OutboxChange::Edit { id, text })
+    let replaces = present
+        .filter(|_| held_edits::has_to_wait(state, &id))
+        .map(str::to_owned);
+    changes::submit(state, OutboxChange::Edit { id, text, replaces })
 }
 
 /// Returns the text of a message in the shown room, with the user's edits that wait in the outbox.

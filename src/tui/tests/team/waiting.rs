@@ -116,6 +116,49 @@ fn an_edit_asks_before_it_overwrites_each_newer_text() {
     assert_eq!(json!(alice.sent_writes())[0]["text"], "mine too");
 }
 
+/// Edits twice without a connection. The node then has this text.
+fn reconnected_after_two_edits(present: &str) -> TestClient {
+    let mut alice = with_two_messages().holding(&["linked_message"]);
+    alice.offline();
+    alice.submit("/edit ours");
+    alice.submit("/edit yours");
+    alice.online("n1");
+    assert_eq!(alice.sent_writes(), []);
+    let message = message(1, "alice", present);
+    alice.answer(
+        "linked_message",
+        json!({"type": "linked_message", "message": message}),
+    );
+    alice
+}
+
+#[test]
+fn edits_made_offline_are_sent_in_their_order_if_the_message_is_unchanged() {
+    let writes = json!(reconnected_after_two_edits("mine").sent_writes());
+    assert_eq!([&writes[0]["text"], &writes[1]["text"]], ["ours", "yours"]);
+}
+
+#[test]
+fn an_edit_made_offline_does_not_overwrite_one_from_another_device() {
+    let mut alice = reconnected_after_two_edits("from the phone");
+    assert_eq!(alice.sent_writes(), []);
+    assert_eq!(alice.state.outbox.entries, []);
+    assert!(
+        alice.flash().contains("edited elsewhere"),
+        "{}",
+        alice.flash()
+    );
+}
+
+#[test]
+fn an_edit_made_offline_follows_one_that_was_sent_just_before() {
+    let mut alice = with_two_messages();
+    alice.submit("/edit ours");
+    alice.offline();
+    alice.submit("/edit yours");
+    assert_eq!(alice.sent_writes().len(), 2);
+}
+
 #[test]
 fn a_list_shows_the_changes_that_wait_for_the_node() {
     for (line, text, label) in [
