@@ -99,7 +99,12 @@ impl Paging<'_> {
         Ok(page)
     }
 
-    async fn deferrable(&self, id: &MessageId, by: &Uid) -> Result<Urgent, Refusal> {
+    /// Returns the page, if this person may snooze it or hand it over.
+    pub(in crate::features::paging) async fn deferrable(
+        &self,
+        id: &MessageId,
+        by: &Uid,
+    ) -> Result<Urgent, Refusal> {
         let page = self.shared.accounts.urgent(id).await?;
         let page = page.filter(|page| self.shared.access().may_see(&page.room, by));
         let state = self

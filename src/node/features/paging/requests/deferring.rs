@@ -36,6 +36,7 @@ pub(crate) async fn hand_over(
 ) -> Result<answer::UrgentMessages, RequestError> {
     let shared = &context.shared;
     let uid = &context.user.uid;
+    shared.paging().deferrable(&id, uid).await?;
     let to = find_receiver(shared, uid, &to)?;
     let page = shared.paging().hand_page_over(&id, uid, &to).await?;
     answer(context, vec![page]).await
