@@ -43,8 +43,12 @@ test("without a server, /logout deletes the token and all texts, in the terminal
 
   for (const line of ["a complaint", "/logout"]) terminal.say(line);
   await terminal.shows("1 unsent message");
-  terminal.press("Enter");
-  await terminal.shows("No server has revoked");
+  // The client ignores Enter until the user has had a moment to read the question.
+  const confirm = () => {
+    if (terminal.screen().includes("1 unsent message")) terminal.press("Enter");
+    return terminal.screen();
+  };
+  await expect.poll(confirm).toContain("No server has revoked");
   expect([TOKEN, "promote db2", "a complaint"].filter(has_stored)).toEqual([]);
 
   for (const line of ["a complaint", "/logout"]) await say(page, line);

@@ -1,6 +1,7 @@
 //! Tests the node's part of SSH keys. The tests ask on the link, as a bridge does for a key that has signed.
 
 use chat_node::Node;
+use chat_protocol::fact::Change;
 use serde_json::{Value, json};
 use tokio_tungstenite::tungstenite::Message;
 
@@ -92,7 +93,10 @@ async fn a_key_outlasts_a_restart_and_a_tie_that_changes_nothing_is_not_stored()
     let node = node.restart().await;
     let held = node.node.shared().accounts.held();
     assert_eq!(tie(&node.node, &device).await, json!({}));
-    assert_eq!(node.node.shared().accounts.held(), held);
+    // After its start, the node may store a fact about its version at any moment.
+    let new = node.node.shared().accounts.missing_from(&held, usize::MAX);
+    let mut changes = new.iter().flat_map(|fact| &fact.changes);
+    assert!(changes.all(|change| matches!(change, Change::VersionRequired(_))));
     let by_key = connect(&node.node, look_up(&node.node).await).await;
     assert_eq!(by_key.session["user"], "alice");
 }

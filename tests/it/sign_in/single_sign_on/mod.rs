@@ -36,7 +36,9 @@ async fn ask(node: &Node, subject: &str, more: Value) -> Value {
             "erased",
             "sign_on_external",
             "proof",
-            "acknowledge"
+            "acknowledge",
+            "snooze",
+            "calendar"
         ])
     );
     link.send(&format!("k7 {question}")).await;
