@@ -30,7 +30,7 @@ answer() {
 
 approve() {
   answer 'write here' '/join ops'
-  answer '👎 deploy' '/react 👍'
+  answer '👎 (no)' '/react 👍'
 }
 
 without_times_and_ids() { sed -E 's/([0-9-]{10} )?[0-9]{2}:[0-9]{2} /TIME /; s/[a-z0-9]+\.ask-\S+/ID/'; }
