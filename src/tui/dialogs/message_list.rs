@@ -39,7 +39,7 @@ struct ListPage {
     next: Option<Ts>,
 }
 
-/// What the client asks the node for.
+/// The request for one page of a list.
 #[derive(Clone)]
 struct PageRequest {
     kind: ListKind,

@@ -1,4 +1,4 @@
-//! What the lists and viewers need that show messages outside their room. `update::live_lists` keeps them current.
+//! The state of the lists and viewers that show messages outside their room. `update::live_lists` keeps them current.
 
 use std::time::Duration;
 

@@ -59,7 +59,7 @@ pub(crate) enum DialogKind {
     Panel(Discriminant<Panel>),
 }
 
-/// What a click on a cell would act on.
+/// The target of a click on a cell.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum ClickTarget {
     /// The click would only open, select or close something.

@@ -1,4 +1,4 @@
-/** What a tab keeps of a user who is banned or erased. */
+/** The state that a tab keeps of a user who is banned or erased. */
 import { unloadRoom } from "../messages/history";
 import { removeFromLists } from "../messages/liveLists";
 import { forgetTextsIn } from "../model/attention";

@@ -1,4 +1,4 @@
-/** What a file's card shows of its content: a player, or the first lines. The card reserves their space. */
+/** A file's preview in its card: a player, or the first lines. The card reserves their space. */
 import { createEffect, createSignal, on, onCleanup, Show, type JSX } from "solid-js";
 import { fetchFirstLines } from "../../browser/files/firstLines";
 import { sanitizeLine } from "../../text/sanitize";
