@@ -46,6 +46,9 @@ static LAST: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("alert:l
 static ENDED: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("alert:ended")));
 static GENERATION: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("alert:generation")));
 static FELL: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("alert:fell")));
+static LATEST: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("alert:latest")));
+static LATEST_REPORTED: LazyLock<Origin> =
+    LazyLock::new(|| constant(Origin::parse("alert:latest-reported")));
 static LEFT_OUT: LazyLock<Origin> = LazyLock::new(|| constant(Origin::parse("alert:left-out")));
 
 /// One group of an app's alerts.
@@ -103,6 +106,17 @@ pub struct History {
     pub generation: u64,
     /// The time of the last event whose severity did not page, or 0.
     pub fell: Ts,
+    /// A recovery leaves an [`End`] instead.
+    pub latest: Option<ClosedFiring>,
+}
+
+/// The firing with the latest start among those that were closed without a recovery. It outdates the earlier ones.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ClosedFiring {
+    pub start: Ts,
+    pub sender: u16,
+    /// The time of its last report.
+    pub reported: Ts,
 }
 
 /// How many alerts the last report at a URL has left out.
@@ -118,11 +132,11 @@ impl AlertGroup {
         AlertGroup { key, room }
     }
 
-    /// Returns the group to which a record's or an end's dummy user belongs.
+    /// Returns the group to which the dummy user belongs.
     pub fn of_dummy(dummy: &str, room: &RoomKey) -> Option<AlertGroup> {
-        let rest = dummy
-            .strip_prefix(RECORD_PREFIX)
-            .or_else(|| dummy.strip_prefix(END_PREFIX))?;
+        let rest = [RECORD_PREFIX, END_PREFIX, GROUP_PREFIX]
+            .into_iter()
+            .find_map(|prefix| dummy.strip_prefix(prefix))?;
         let key = rest.get(..AlertKey::DIGITS)?.to_owned().try_into().ok()?;
         Some(AlertGroup {
             key,
@@ -237,6 +251,15 @@ impl AlertGroup {
             &FELL,
             time.0.unsigned_abs(),
         )
+    }
+
+    /// Returns the rows of a [`ClosedFiring`].
+    pub fn latest_rows(&self, url: &AlertKey, firing: &Firing, reported: Ts) -> [SoftRow; 2] {
+        let dummy = self.history_dummy(url, &firing.labels);
+        [
+            self.row(dummy.clone(), &LATEST, pack(firing)),
+            self.row(dummy, &LATEST_REPORTED, reported.0.unsigned_abs()),
+        ]
     }
 
     pub fn resolved_by_node_row(&self, message: &Nonce) -> SoftRow {
@@ -373,9 +396,17 @@ impl LeftOut {
 
 impl History {
     pub fn read(rows: &VersionVector) -> History {
+        let latest = Some(rows.get(&LATEST)).filter(|packed| *packed > 0);
         History {
             generation: rows.get(&GENERATION),
             fell: Ts(rows.get(&FELL) as i64),
+            latest: latest.and_then(|packed| {
+                Some(ClosedFiring {
+                    start: unpack_start(packed)?,
+                    sender: packed as u16,
+                    reported: Ts(rows.get(&LATEST_REPORTED) as i64),
+                })
+            }),
         }
     }
 }
@@ -419,9 +450,13 @@ fn pack(firing: &Firing) -> Seq {
 fn unpack(labels: &str, packed: Seq) -> Option<Firing> {
     Some(Firing {
         labels: labels.to_owned().try_into().ok()?,
-        start: Ts(((packed >> u16::BITS) as i64).checked_mul(1000)?),
+        start: unpack_start(packed)?,
         sender: packed as u16,
     })
+}
+
+fn unpack_start(packed: Seq) -> Option<Ts> {
+    ((packed >> u16::BITS) as i64).checked_mul(1000).map(Ts)
 }
 
 #[cfg(test)]

@@ -24,16 +24,17 @@ const HANDED_ON: Duration = Duration::from_micros(2);
 type Siblings = BTreeMap<(AlertKey, AlertKey), Vec<(usize, Record)>>;
 
 impl Draft {
-    /// Closes the paging records whose severity has fallen at another node.
-    pub(super) fn close_fallen(&mut self) {
-        let histories = std::mem::take(&mut self.histories);
+    /// Closes the records whose alerts have lost their severity, or have begun anew, at another node.
+    pub(super) fn close_overtaken(&mut self) {
+        let histories = self.histories.clone();
         for index in 0..self.messages.len() {
             self.close(index, |message, record| {
-                let fell = fell(record, &histories).filter(|fell| Some(*fell) > record.reported)?;
-                message.post.is_some().then_some((Cause::Moved, fell))
+                let time = fell(record, &histories)
+                    .max(began_anew(record, &histories))
+                    .filter(|time| Some(*time) > record.reported)?;
+                message.post.is_some().then_some((Cause::Moved, time))
             });
         }
-        self.histories = histories;
     }
 
     pub(super) fn settle_merged(&mut self, ends: &Ends) {
@@ -252,6 +253,13 @@ fn is_stranded(
 fn fell(record: &Record, histories: &Histories) -> Option<Ts> {
     let fell = history(histories, &url_and_alert(record)?).fell;
     (pages(record) && fell > Ts(0)).then_some(fell)
+}
+
+/// Returns when a later firing of the alert, which is closed by now, was last reported at its URL.
+fn began_anew(record: &Record, histories: &Histories) -> Option<Ts> {
+    let latest = history(histories, &url_and_alert(record)?).latest?;
+    (latest.sender == record.firing.sender && latest.start > record.firing.start)
+        .then_some(latest.reported)
 }
 
 fn is_same_alert(one: &Firing, other: &Firing) -> bool {

@@ -143,7 +143,7 @@ pub(super) fn decide(group: Group, reported: Option<&Reported<'_>>, now: Ts) -> 
         draft.add_end(&mut ends, end.clone());
     }
     draft.close_ended(&ends);
-    draft.close_fallen();
+    draft.close_overtaken();
     if let Some(listing) = listing.as_ref().filter(|listing| !listing.only_ends) {
         draft.take_firing(listing, &ends, left_out);
     }
@@ -241,6 +241,14 @@ impl Draft {
                 .rows
                 .extend(self.id.closing_rows(&message.nonce, &record.firing, time));
             if let Some(key) = url_and_alert(&record) {
+                let latest = history(&self.histories, &key).latest;
+                let is_latest = !record.firing.is_undated()
+                    && latest.is_none_or(|latest| latest.start <= record.firing.start);
+                if is_latest && cause != Cause::Recovered {
+                    let reported = record.reported.unwrap_or_default();
+                    let rows = self.id.latest_rows(&key.0, &record.firing, reported);
+                    self.changes.rows.extend(rows);
+                }
                 self.outdated
                     .entry(key)
                     .or_default()

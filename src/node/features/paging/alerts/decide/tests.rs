@@ -400,6 +400,25 @@ fn each_url_pages_its_own_people_and_only_a_recovery_ends_the_page_of_another() 
 }
 
 #[test]
+fn a_later_start_ends_the_page_also_if_it_has_vanished_before_the_nodes_meet() {
+    let since = |host, start| Alert {
+        start: Some(minute(start)),
+        ..firing(host)
+    };
+    let [mut one, mut other] = [Node::default(), Node::default()];
+    one.take(&report(&[firing("db1")]), 0);
+    other.take(&report(&[since("db1", 1), since("db2", 1)]), 1);
+    other.take(&report(&[since("db2", 2)]), 2);
+    one.meet(&other, 3);
+    assert_eq!(one.states(), ["resolved", "resolved", "open"]);
+
+    // Alertmanager may move a start back.
+    one.take(&report(&[firing("db1"), since("db2", 2)]), 4);
+    one.meet(&other, 5);
+    assert_eq!(one.states(), ["resolved", "resolved", "open", "open"]);
+}
+
+#[test]
 fn a_severity_that_falls_ends_the_page_also_across_a_partition_and_a_rise_pages_again() {
     let [mut one, mut other] = [Node::default(), Node::default()];
     one.take(&trigger(), 0);
