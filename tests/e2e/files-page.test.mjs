@@ -406,7 +406,8 @@ test("a private file is forwarded as a copy, and its bare link gets a warning", 
   const link = await original.getByRole("link", { name, exact: true }).getAttribute("href");
   await say("/forward vera");
   await tray(vera).getByText(name).waitFor();
-  await composer(vera).press("Enter");
+  // Another Enter could come so soon that the app takes it for the second half of a double press.
+  await vera.getByRole("button", { name: "Send", exact: true }).click();
   await sent(walt, "Forwarded from vera").getByText("Müller").waitFor();
   await sent(walt, "the list").getByRole("link", { name, exact: true }).waitFor();
 
