@@ -73,8 +73,8 @@ function chat_with(on_end, smtp, env = {}, space = workspace()) {
 
 const url_of = (server, scheme = "smtp") => `${scheme}://chat:p%40ss%2Fword@localhost:${server.port}`;
 
-async function confirm(ann, server) {
-  const { target } = await ann.expect(ADD);
+async function confirm(ann, server, to = ADD.to) {
+  const { target } = await ann.expect({ ...ADD, to });
   const [code] = /\d{8}/.exec((await server.next()).body);
   await ann.expect({ type: "notify_target", id: target, code });
   return target;
@@ -127,6 +127,34 @@ test("a mention that an edit adds is mailed, also at the level all", async ({ on
   const { id } = await bob.send("@amn the queue is stuck");
   await bob.expect({ type: "edit", room: "ops", id, text: "@ann the queue is stuck" });
   assert.match((await server.next()).body, /@ann the queue is stuck/);
+});
+
+test("each page's mail has its own subject", async ({ on_end }) => {
+  const server = await mail_server(on_end);
+  // Only the pages are mailed at once, and not their mentions.
+  const [ann, bob] = await chat_with(on_end, url_of(server))("mail=600000");
+  await confirm(ann, server);
+  const subjects = new Set();
+  for (let n = 0; n < 2; n++) {
+    const { id } = await bob.send("@ann the shop is down");
+    await bob.expect({ type: "urgent", id });
+    const [, subject] = /^Subject: (.+)$/m.exec((await server.next()).head);
+    assert.match(subject, /^A page in the chat: .*the shop is down \([0-9a-f]{6}\)$/);
+    subjects.add(subject);
+    await ann.expect({ type: "acknowledge", id });
+  }
+  assert.equal(subjects.size, 2);
+});
+
+test("mail reaches a non-ASCII domain through a server that takes only ASCII", async ({ on_end }) => {
+  const server = await mail_server(on_end, { hideSMTPUTF8: true });
+  const [ann, bob] = await chat_with(on_end, url_of(server))("mail=0");
+  await confirm(ann, server, "ann@bücher.example");
+  await bob.send("ann, the books");
+  const mail = await server.next();
+  assert.match(mail.head, /^To: ann@xn--bcher-kva\.example$/m);
+  // The server decodes the envelope's domain.
+  assert.deepEqual(mail.to, ["ann@bücher.example"]);
 });
 
 test("an address gets nothing but its code until that has come back, and three codes a day", async ({ on_end }) => {
