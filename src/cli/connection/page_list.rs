@@ -8,7 +8,19 @@ use super::context::read_list;
 
 /// Returns the unresolved pages, and those since a time such as `7d`. The last note has their statistics.
 pub(crate) async fn pages_since(node: &mut impl Ask, since: &str) -> Asked<Table> {
-    let filter = format!("since:{}", since.trim().replace(' ', "_"));
+    read_pages(node, since_filter(since)).await
+}
+
+/// The same, with numbers of seconds in place of texts such as `5 min`.
+pub(crate) async fn pages_in_seconds(node: &mut impl Ask, since: &str) -> Asked<Table> {
+    read_pages(node, format!("unit:seconds {}", since_filter(since))).await
+}
+
+fn since_filter(since: &str) -> String {
+    format!("since:{}", since.trim().replace(' ', "_"))
+}
+
+async fn read_pages(node: &mut impl Ask, filter: String) -> Asked<Table> {
     let answer = read_list(node, ListName::Pages, filter, usize::MAX).await?;
     Ok(answer.map_err(|refusal| {
         if refusal.message.starts_with("field \"list\"") {

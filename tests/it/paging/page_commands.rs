@@ -194,6 +194,7 @@ async fn since_lists_who_took_each_page_and_only_the_text_ends_with_statistics()
         [&listed[1]["state"], &listed[1]["taken_by"]],
         ["resolved", "ann"]
     );
+    assert!(listed[1]["lasted"].is_u64(), "{listed}");
     let text = output_of(&team, &["page", "list", "--since", "2 weeks"]);
     let last = text.lines().last().unwrap();
     assert!(last.contains("2 pages · median "), "{text}");

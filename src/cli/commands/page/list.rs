@@ -9,7 +9,7 @@ use jiff::tz::TimeZone;
 
 use super::{known_pages, table};
 use crate::cli::connection::context::{Context, now};
-use crate::cli::connection::page_list::{pages_since, text_of};
+use crate::cli::connection::page_list::{pages_in_seconds, pages_since, text_of};
 use crate::cli::connection::requests::explain;
 use crate::cli::connection::script_client::ScriptClient;
 use crate::cli::output;
@@ -45,7 +45,7 @@ pub(super) async fn run(context: &Context, asked: List) -> Result<(), ExitError>
     let as_json = context.options.json;
     match &asked.since {
         Some(since) => print_history(&mut client, since, as_json).await,
-        None if is_app => output::table(&pages_of_app(&mut client, &asked).await?, as_json),
+        None if is_app => print_of_app(&mut client, &asked, as_json).await,
         None => print_own(&mut client, &asked, as_json).await,
     }
 }
@@ -56,14 +56,18 @@ async fn print_history(
     since: &str,
     as_json: bool,
 ) -> Result<(), ExitError> {
-    let mut table = pages_since(client, since).await?.map_err(explain)?;
+    let mut table = history(client, since, as_json).await?;
     let statistics = table.notes.pop_if(|_| !as_json);
     output::table(&table, as_json)?;
     output::print_lines(statistics.as_slice())
 }
 
-async fn pages_of_app(client: &mut ScriptClient, asked: &List) -> Result<Table, ExitError> {
-    let mut table = pages_since(client, "1d").await?.map_err(explain)?;
+async fn print_of_app(
+    client: &mut ScriptClient,
+    asked: &List,
+    as_json: bool,
+) -> Result<(), ExitError> {
+    let mut table = history(client, "1d", as_json).await?;
     // The statistics also count the rows that are left out here.
     table.notes.pop();
     let mut rows = std::mem::take(&mut table.rows);
@@ -73,7 +77,20 @@ async fn pages_of_app(client: &mut ScriptClient, asked: &List) -> Result<Table, 
         _ => asked.all || asked.unresolved,
     });
     table.rows = rows;
-    Ok(table)
+    output::table(&table, as_json)
+}
+
+async fn history(
+    client: &mut ScriptClient,
+    since: &str,
+    as_json: bool,
+) -> Result<Table, ExitError> {
+    let answer = if as_json {
+        pages_in_seconds(client, since).await?
+    } else {
+        pages_since(client, since).await?
+    };
+    answer.map_err(explain)
 }
 
 async fn print_own(

@@ -64,6 +64,62 @@ async fn all_listed(team: &mut SmallTeam, who: &str, resolved: bool) -> BTreeSet
     }
 }
 
+/// Returns the rows of the list `pages`, read in answers of this size.
+async fn rows_of_list(team: &mut SmallTeam, filter: &str, limit: usize) -> Vec<Value> {
+    let mut rows = Vec::new();
+    let mut after = Value::Null;
+    loop {
+        let request = format!(
+            r#"admin_list "list":"pages","filter":"{filter}","limit":{limit},"after":{after}"#
+        );
+        let mut table = team.ask("eve", &request).await;
+        let answered = table["rows"].as_array();
+        rows.extend_from_slice(answered.unwrap_or_else(|| panic!("{table}")));
+        after = table["next"].take();
+        if after.is_null() {
+            return rows;
+        }
+    }
+}
+
+#[tokio::test]
+async fn small_answers_have_the_rows_of_a_large_one_with_any_filter() {
+    let mut team = SmallTeam::start().await;
+    let ids = old_pages(&mut team, 9).await;
+    for id in ids.iter().step_by(3) {
+        team.ask("cleo", &format!(r#"acknowledge "id":"{id}""#))
+            .await;
+    }
+    for id in ids.iter().skip(1).step_by(3) {
+        team.ask("bob", &format!(r#"urgent "id":"{id}","on":false"#))
+            .await;
+    }
+    for (filter, count) in [
+        ("since:8d", 9),
+        ("since:1d", 6),
+        ("since:8d state:resolved", 3),
+        ("since:8d acknowledged", 3),
+    ] {
+        let whole = rows_of_list(&mut team, filter, 100).await;
+        assert_eq!(whole.len(), count, "{filter}");
+        assert_eq!(rows_of_list(&mut team, filter, 2).await, whole, "{filter}");
+    }
+    team.stop().await;
+}
+
+#[tokio::test]
+async fn a_script_gets_the_lengths_in_seconds() {
+    let mut team = SmallTeam::start().await;
+    let ids = old_pages(&mut team, 1).await;
+    team.ask("bob", &format!(r#"urgent "id":"{}","on":false"#, ids[0]))
+        .await;
+    let rows = rows_of_list(&mut team, "since:8d unit:seconds", 1).await;
+    let [after, lasted] = [5, 6].map(|column| &rows[0]["cells"][column]);
+    assert_eq!(*after, Value::Null);
+    assert_eq!(lasted.as_u64().unwrap() / DAY.as_secs(), 7);
+    team.stop().await;
+}
+
 #[tokio::test]
 async fn the_first_answer_has_the_important_pages_and_the_cursor_reaches_all() {
     let mut team = SmallTeam::start().await;

@@ -1,5 +1,8 @@
 //! The list of pages, with who took each and how long it lasted: first those that wait, then the other unresolved ones, and
 //! each the newest first.
+//!
+//! The first answer reads all pages of the period, because it has their figures. A further one reads from its cursor on, and
+//! stops when it is full.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,11 +14,13 @@ use chat_protocol::dates::parse_time;
 use chat_protocol::time::days;
 use chat_protocol::times::parse_seconds;
 use chat_protocol::{ErrorCode, MessageId, Refusal, RoomKey, Ts, Uid};
+use jiff::tz::TimeZone;
 
 use super::{page_actions, pausing};
 use crate::accounts::facts::Urgent;
 use crate::features::paging::pages::statistics::summary;
 use crate::features::paging::pages::timeline::{Timeline, length_text};
+use crate::handler::Actor;
 use crate::handler::admin::{Admin, Query, invalid};
 use crate::shared::Shared;
 use crate::store::{Reader, StoreError};
@@ -38,45 +43,71 @@ const STATES: [&str; 5] = ["open", "snoozed", "paused", "acknowledged", "resolve
 const PERIOD_DEFAULT: Duration = days(7);
 
 /// The parts of the list, in their order.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq)]
 enum Part {
     Waiting,
     Taken,
     Resolved,
 }
 
+/// The form of the cells that have a length of time.
+#[derive(Clone, Copy)]
+enum Unit {
+    Words,
+    Seconds,
+}
+
+/// The pages that one viewer has asked for.
+struct Selection {
+    shared: Arc<Shared>,
+    actor: Actor,
+    zone: TimeZone,
+    viewer: Uid,
+    since: Ts,
+    /// `None` if all rows match.
+    filter: Option<RowFilter>,
+}
+
+type RowFilter = Box<dyn Fn(&Row) -> bool + Send>;
+
 pub(crate) async fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal> {
-    let viewer = viewer(admin)?.clone();
+    let viewer = viewer(admin)?;
     let since = parse_since(admin, query.take("since").as_deref())?;
+    let unit = parse_unit(query.take("unit").as_deref())?;
     let mut table = Table::new(COLUMNS);
     table.filters = vec![
         OneOf.field("state", "State").choices(STATES),
         Text.field("since", "Since")
             .hint("Such as 30d or 2027-03-01"),
     ];
-    let node = Arc::clone(admin.shared);
-    let reading = viewer.clone();
-    // The first answer has the figures, and so reads all pages. So does a search among them.
-    let further = query.after.clone().filter(|_| query.words.is_empty());
+    let words = query.filter(&table)?;
+    let filter: RowFilter = Box::new(move |row| words.matches(row));
+    let selection = Selection {
+        shared: Arc::clone(admin.shared),
+        actor: admin.actor.clone(),
+        zone: admin.zone.clone(),
+        viewer: viewer.clone(),
+        since,
+        filter: (!query.words.is_empty()).then_some(filter),
+    };
+    // The selection applies the words.
+    query.words.clear();
+    let after = query.after.clone();
     let limit = query.limit;
-    let read = move |reader: &Reader| {
-        let is_visible = |page: &Urgent| may_read(&node, &page.room, &reading);
-        match further {
-            Some(after) => next_timelines(&node, reader, since, is_visible, &after, limit + 1),
-            None => node.paging().timelines_since(reader, since, is_visible),
-        }
+    let read = move |reader: &Reader| match after {
+        Some(after) => selection.following(reader, &after, limit + 1),
+        None => selection.all(reader),
     };
     let timelines = admin.shared.store.read(read).await?;
-    let filter = query.filter(&table)?;
-    let rows = timelines
+    let keyed = timelines
         .iter()
-        .map(|timeline| (timeline, row(admin, &viewer, timeline)));
-    let (listed, rows): (Vec<_>, Vec<_>) = rows.filter(|(_, row)| filter.matches(row)).unzip();
-    let keyed = listed.iter().map(|timeline| order(timeline)).zip(rows);
-    query.fill(&mut table, keyed.collect(), Row::clone)?;
+        .map(|timeline| (key(part_of(timeline), &timeline.page), timeline));
+    query.fill(&mut table, keyed.collect(), |timeline| {
+        row(admin, viewer, timeline, unit)
+    })?;
     pausing::add_to(admin, &mut table);
     if query.after.is_none() {
-        let figures = summary(listed.iter().copied(), &admin.zone);
+        let figures = summary(timelines.iter(), &admin.zone);
         table.notes.push(format!(
             "Unresolved, or since {}: {figures}",
             admin.format_time(since)
@@ -85,35 +116,70 @@ pub(crate) async fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, R
     Ok(table)
 }
 
-/// Returns the unresolved pages, and up to `count` resolved ones that follow the cursor. It reads no other messages.
-fn next_timelines(
-    shared: &Shared,
-    reader: &Reader,
-    since: Ts,
-    is_visible: impl Fn(&Urgent) -> bool,
-    after: &str,
-    count: usize,
-) -> Result<Vec<Timeline>, StoreError> {
-    let mut pages = shared.accounts.urgent_since(reader, since)?;
-    pages.retain(is_visible);
-    let (mut resolved, unresolved): (Vec<_>, Vec<_>) =
-        pages.into_iter().partition(Urgent::is_resolved);
-    resolved.retain(|page| key(Part::Resolved, page).as_str() > after);
-    resolved.sort_by_cached_key(|page| key(Part::Resolved, page));
-    let read = |page| shared.paging().timeline_of(reader, page).transpose();
-    let resolved = resolved.into_iter().filter_map(read).take(count);
-    unresolved
-        .into_iter()
-        .filter_map(read)
-        .chain(resolved)
-        .collect()
+impl Selection {
+    /// Returns them in no order.
+    fn all(&self, reader: &Reader) -> Result<Vec<Timeline>, StoreError> {
+        let paging = self.shared.paging();
+        let mut all = paging.timelines_since(reader, self.since, |page| self.is_visible(page))?;
+        all.retain(|timeline| self.matches(timeline));
+        Ok(all)
+    }
+
+    /// Returns up to `count` pages that follow the cursor. Only its timeline tells the part of an unresolved page, so that
+    /// page is tried in each part.
+    fn following(
+        &self,
+        reader: &Reader,
+        after: &str,
+        count: usize,
+    ) -> Result<Vec<Timeline>, StoreError> {
+        let accounts = &self.shared.accounts;
+        let unresolved = accounts.unresolved_urgent(self.since);
+        let unresolved_in = |part| unresolved.iter().map(move |page| (part, Ok(page.clone())));
+        let older = accounts.urgent_newest_first(reader, self.since, newest_resolved(after));
+        let candidates = unresolved_in(Part::Waiting)
+            .chain(unresolved_in(Part::Taken))
+            .chain(older.map(|page| (Part::Resolved, page)));
+        let mut found = Vec::new();
+        for (part, page) in candidates {
+            let page = page?;
+            if key(part, &page).as_str() > after
+                && self.is_visible(&page)
+                && let Some(timeline) = self.shared.paging().timeline_of(reader, page)?
+                && part_of(&timeline) == part
+                && self.matches(&timeline)
+            {
+                found.push(timeline);
+            }
+            if found.len() == count {
+                break;
+            }
+        }
+        Ok(found)
+    }
+
+    fn is_visible(&self, page: &Urgent) -> bool {
+        may_read(&self.shared, &page.room, &self.viewer)
+    }
+
+    fn matches(&self, timeline: &Timeline) -> bool {
+        self.filter.as_ref().is_none_or(|filter| {
+            let admin = Admin {
+                shared: &self.shared,
+                actor: &self.actor,
+                session: None,
+                zone: self.zone.clone(),
+            };
+            filter(&row(&admin, &self.viewer, timeline, Unit::Words))
+        })
+    }
 }
 
 pub(crate) async fn item(admin: &Admin<'_>, id: &str) -> Result<RowDetails, Refusal> {
     let viewer = viewer(admin)?;
     let timeline = find(admin, id).await?;
-    let mut details =
-        Table::new(COLUMNS).details(headline(&timeline.text), row(admin, viewer, &timeline));
+    let row = row(admin, viewer, &timeline, Unit::Words);
+    let mut details = Table::new(COLUMNS).details(headline(&timeline.text), row);
     details.thread = Some(timeline.page.id.clone());
     if let Some(state) = &timeline.state {
         if let Some(end) = state.rings_at() {
@@ -173,13 +239,20 @@ fn parse_since(admin: &Admin<'_>, typed: Option<&str>) -> Result<Ts, Refusal> {
     })
 }
 
-fn order(timeline: &Timeline) -> String {
-    let part = match &timeline.state {
+fn parse_unit(typed: Option<&str>) -> Result<Unit, Refusal> {
+    match typed {
+        None => Ok(Unit::Words),
+        Some("seconds") => Ok(Unit::Seconds),
+        Some(_) => Err(invalid("unit: takes only seconds")),
+    }
+}
+
+fn part_of(timeline: &Timeline) -> Part {
+    match &timeline.state {
         Some(state) if state.state.waits() => Part::Waiting,
         Some(_) => Part::Taken,
         None => Part::Resolved,
-    };
-    key(part, &timeline.page)
+    }
 }
 
 fn key(part: Part, page: &Urgent) -> String {
@@ -187,7 +260,15 @@ fn key(part: Part, page: &Urgent) -> String {
     format!("{} {age:020} {}", part as u8, page.id)
 }
 
-fn row(admin: &Admin<'_>, viewer: &Uid, timeline: &Timeline) -> Row {
+/// Returns the latest beginning of a resolved page whose [`key`] can follow the cursor.
+fn newest_resolved(after: &str) -> Ts {
+    let age = after
+        .strip_prefix(&format!("{} ", Part::Resolved as u8))
+        .and_then(|rest| rest.split_once(' ')?.0.parse().ok());
+    Ts(i64::MAX.saturating_sub(age.unwrap_or(0)))
+}
+
+fn row(admin: &Admin<'_>, viewer: &Uid, timeline: &Timeline, unit: Unit) -> Row {
     let page = &timeline.page;
     let name = |uid: &Uid| admin.person_label(uid);
     let state = match &timeline.state {
@@ -198,7 +279,11 @@ fn row(admin: &Admin<'_>, viewer: &Uid, timeline: &Timeline) -> Row {
         Some(_) => Cell::text("acknowledged"),
     };
     let taker = timeline.answers().next_back().map(|(_, uid)| name(uid));
-    let length = |length: Option<Duration>| Cell::text(length.map(length_text).unwrap_or_default());
+    let length = |length: Option<Duration>| match (length, unit) {
+        (None, _) => Cell::Empty,
+        (Some(length), Unit::Words) => Cell::text(length_text(length)),
+        (Some(length), Unit::Seconds) => Cell::Count(length.as_secs_f64().round() as u64),
+    };
     Row {
         id: Some(page.id.to_string()),
         cells: vec![
