@@ -266,7 +266,7 @@ test("a guest who is somebody else on another device takes the conversations alo
   const laptop = await join_as(chat.browser, chat.url, "xenia");
   const phone = await join_as(chat.browser, chat.url, "xenia-2");
   const second_tab = await phone.context().newPage();
-  // This tab polls at first, as on a slow line. That session must not keep the guest signed in.
+  // This tab polls at first, because its first WebSocket fails. That session must not keep the guest signed in.
   let sockets = 0;
   await second_tab.routeWebSocket(/\/ws\b/, (socket) => (sockets++ === 0 ? socket.close() : socket.connectToServer()));
   await second_tab.goto(chat.url);

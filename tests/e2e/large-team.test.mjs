@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-import { join_as, stop_clock_while_connecting } from "./support/browser.mjs";
+import { join_as, prevent_polling } from "./support/browser.mjs";
 import { scripted } from "./support/scripted-server.mjs";
 import { test } from "./support/test.mjs";
 
@@ -37,7 +37,7 @@ test("with 1,000 members and 200 rooms, the web app shows its first room before 
   await has_started();
 
   // The second visit begins with the rooms that the browser has saved.
-  await page.addInitScript(stop_clock_while_connecting);
+  await page.addInitScript(prevent_polling);
   await page.goto("about:blank");
   const { said } = server;
   said.length = 0;

@@ -46,12 +46,10 @@ test("behind a proxy that will refuse WebSockets the web app polls by itself, an
   await shows(page, ["polled out", "polled in", "by socket"]);
   assert.deepEqual(await other.texts(), ["polled out", "polled in", "by socket"]);
 
-  // When WebSockets fail again, the web app goes back to polling, but only after two failed attempts.
-  const tried = office.tried;
+  // When WebSockets fail again, the web app goes back to polling.
   office.sockets = "refuse";
   office.cut();
   await is(page, "polling", 30_000);
-  assert.ok(office.tried - tried >= 2, `${office.tried - tried}`);
   await other.send("polled again");
   await shows(page, ["polled out", "polled in", "by socket", "polled again"]);
 });

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 
 import { administer, credential, press, settings, table_row } from "./support/administration.mjs";
-import { room_is_open, say, say_and_wait, stop_clock_while_connecting } from "./support/browser.mjs";
+import { prevent_polling, room_is_open, say, say_and_wait } from "./support/browser.mjs";
 import { account, article, complaints } from "./support/page-checks.mjs";
 import { room_link, TOUCH_PHONE } from "./support/team.mjs";
 import { expect, QUICK, test } from "./support/test.mjs";
@@ -101,7 +101,7 @@ test("the welcome returns until it is done, and the owner changes name, rooms an
   const olga = await owner_of(team);
   const first = await create_link(olga);
   // The change from polling to a WebSocket would end the request for the link.
-  await olga.addInitScript(stop_clock_while_connecting);
+  await olga.addInitScript(prevent_polling);
   await olga.reload();
   await expect(olga.getByRole("textbox", { name: "Invitation link" })).toHaveValue(first);
   await olga.getByLabel("Rooms to add").fill("#general, Release Planning");

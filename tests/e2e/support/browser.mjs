@@ -73,7 +73,7 @@ export async function open_or_create_room(page, state) {
 }
 
 /**
- * Waits until the web app has its lasting connection and the messages of its room. On a busy machine it polls at first, and
+ * Waits until the web app has its lasting connection and the messages of its room. On a busy machine it may poll at first, and
  * would reconnect in the middle of the story. It tries a WebSocket at least every 30 seconds.
  */
 export async function room_is_open(page, state = page.url().includes("transport=poll") ? "polling" : "online") {
@@ -82,18 +82,10 @@ export async function room_is_open(page, state = page.url().includes("transport=
   await page.locator("[role=log][aria-busy=false]").waitFor();
 }
 
-/** Runs in the page. On a busy machine, the web app would give its first WebSocket up and poll. */
-export function stop_clock_while_connecting() {
-  const now = Date.now;
-  const Socket = WebSocket;
-  const stopped_at = Date.now();
-  Date.now = () => stopped_at;
-  globalThis.WebSocket = class extends Socket {
-    constructor(url) {
-      super(url);
-      this.addEventListener("message", () => (Date.now = now));
-    }
-  };
+/** Runs in the page. On a busy machine, HTTP may answer long before the first WebSocket, and the web app would poll. */
+export function prevent_polling() {
+  const { fetch } = globalThis;
+  globalThis.fetch = (url, options) => (String(url).endsWith("/bridge") ? new Promise(() => {}) : fetch(url, options));
 }
 
 /** Waits until the service worker has saved the web app, and returns the worker's scope. */

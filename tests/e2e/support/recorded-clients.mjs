@@ -6,7 +6,7 @@ import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 
-import { room_is_open, stop_clock_while_connecting } from "./browser.mjs";
+import { prevent_polling, room_is_open } from "./browser.mjs";
 import { DESKTOP, room_link } from "./team.mjs";
 import { terminals } from "./tmux.mjs";
 
@@ -40,7 +40,7 @@ export async function real_page(browser, { bridge, account, rooms, record }) {
     (all) => Object.entries(all).forEach(([key, text]) => (localStorage[`chat.${key}`] = text)),
     saved,
   );
-  await page.addInitScript(stop_clock_while_connecting);
+  await page.addInitScript(prevent_polling);
   const say = async (text) => {
     await page.locator("textarea").last().fill(text);
     await page.keyboard.press("Enter");

@@ -53,7 +53,10 @@ test("a long silence counts against the bridge", async () => {
   await browser.open();
   browser.disconnect();
   browser.network = "silent";
+  await browser.pass(500);
+  browser.routes["/bridge"] = () => new Promise(() => undefined);
   await browser.pass(1000);
+  browser.listBridges(OTHER_BRIDGE);
   browser.network = "up";
   await browser.pass(7000);
   expect(hosts()).toEqual(["localhost", "localhost", "b.example"]);

@@ -1,6 +1,6 @@
 /** Opens the web app's connections at a bridge that answers, and passes bridges that have given no session. */
 import type { Effect } from "../machine/model/actionTypes";
-import { startDeadline, suspendDeadline } from "../machine/session/connection";
+import { onFallbackToPolling, startDeadline, suspendDeadline } from "../machine/session/connection";
 import {
   findBridge,
   findFitterBridge,
@@ -11,12 +11,9 @@ import {
   type FoundBridge,
 } from "../transport/bridges";
 import type { ConnectionEvents, ServerConnection } from "../transport/connection";
+import { openWithFallback, type FallbackEvents } from "../transport/fallback";
 import { PollingConnection } from "../transport/polling";
-import { openWebSocket } from "../transport/websocket";
 import type { Chat } from "./runtime";
-
-/** A WebSocket that ends after this time without any data has met silence, and no refusal. */
-const SILENCE_MS = 3000;
 
 let connected: Bridge = HOME;
 /** The bridges that have answered a race since the last session, and yet have failed. The latest is the last. */
@@ -32,24 +29,21 @@ export function connect(
   let inner: ServerConnection | undefined;
   let isClosed = false;
   let hasSession = false;
-  let openedAt = Infinity;
   const onEnd = () => {
-    const { phase, hasReceived } = state.connection;
     // Only a failure makes the web app wait.
-    if (inner === undefined || phase !== "waiting") return;
-    // The network may block WebSockets, so polling gets a try at the same bridge.
-    const mayBeBlocked = !hasReceived && Date.now() - openedAt <= SILENCE_MS;
-    if (!hasSession && !mayBeBlocked) suspect(connected);
+    if (inner !== undefined && state.connection.phase === "waiting" && !hasSession) suspect(connected);
   };
-  const watched: ConnectionEvents = {
+  const watched: FallbackEvents = {
     ...events,
+    reached: () => run(startDeadline),
+    fellBack: () => run(onFallbackToPolling),
     frame(frame) {
       if (frame.type === "session") [hasSession, suspects] = [true, []];
       events.frame(frame);
     },
     closed() {
       // A poll session exists in one bridge only, and a shared name may lead each request to another.
-      if (transport === "poll") suspect(connected);
+      if (state.connection.transport === "poll") suspect(connected);
       events.closed();
       onEnd();
     },
@@ -57,8 +51,10 @@ export function connect(
   const open = (bridge: Bridge) => {
     connected = bridge;
     setCurrentBridge(bridge);
-    openedAt = Date.now();
-    inner = transport === "ws" ? openWebSocket(bridge, watched) : new PollingConnection(bridge, watched);
+    inner =
+      transport === "ws"
+        ? openWithFallback(bridge, watched, state.connection.socketWorked)
+        : new PollingConnection(bridge, watched);
   };
   const seek = async () => {
     run(suspendDeadline);

@@ -224,18 +224,22 @@ class FakeSocket {
     browser.sockets.push(this);
     void setImmediate().then(() => {
       if (browser.network === "refusing") this.onclose?.();
-      if (browser.network !== "up") return;
-      this.readyState = 1;
-      this.onopen?.();
-      this.receive({
-        type: "connect",
-        protocol: 1,
-        server: browser.serverAt(url),
-        node: "n1",
-        time: Date.now() * 1000,
-        limits: DEFAULT_LIMITS,
-        secure: true,
-      });
+      if (browser.network === "up") this.accept();
+    });
+  }
+
+  /** Completes the handshake, and greets. */
+  accept(): void {
+    this.readyState = 1;
+    this.onopen?.();
+    this.receive({
+      type: "connect",
+      protocol: 1,
+      server: this.browser.serverAt(this.url),
+      node: "n1",
+      time: Date.now() * 1000,
+      limits: DEFAULT_LIMITS,
+      secure: true,
     });
   }
 

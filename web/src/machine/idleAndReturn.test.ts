@@ -211,19 +211,6 @@ describe("after a restart", () => {
     expect(lose(told)).toBe(1500);
   });
 
-  test("a tab that finds the server by polling tries a WebSocket before it loads its rooms, once", () => {
-    const client = started();
-    const { connection } = client.state;
-    const hear = () => client.dispatch({ type: "connection_data", serial: connection.serial });
-    for (let n = 0; n < 5; n++) lose(client);
-    expect(connection.transport).toBe("poll");
-    hear();
-    expect(connection.transport).toBe("ws");
-    lose(client);
-    hear();
-    expect(connection.transport).toBe("poll");
-  });
-
   test("tabs spread their counts when the bridge changes nodes", () => {
     const client = started();
     client.random = 0.5;

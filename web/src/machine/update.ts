@@ -16,7 +16,6 @@ import type { Effect, Action, Moment } from "./model/actionTypes";
 import { onFrame, expireRequests, restartTimeouts } from "./frameHandler";
 import {
   checkConnection,
-  leavePollingAfterOutage,
   onConnectionData,
   onConnectionLost,
   onConnectionOpened,
@@ -81,8 +80,7 @@ function handleAction(context: UpdateContext, action: Action): void {
     case "connection_opened":
       return onConnectionOpened(context);
     case "connection_data":
-      onConnectionData(context);
-      return leavePollingAfterOutage(context);
+      return onConnectionData(context);
     case "connection_progress":
       onConnectionData(context);
       return restartTimeouts(context);

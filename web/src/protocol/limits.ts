@@ -80,12 +80,6 @@ export const NODE_CHECK_EVERY_MS = 5000;
 /** The time that a connection may take to open. */
 export const CONNECT_TIMEOUT_MS = 6000;
 
-/**
- * The time within which the web app's first WebSocket must receive data. It is short, so that polling starts soon where
- * WebSockets are blocked.
- */
-export const FIRST_SOCKET_TIMEOUT_MS = 800;
-
 export const BACKOFF_MS_MIN = 100;
 export const BACKOFF_MS_MAX = 5000;
 
@@ -97,14 +91,8 @@ export const SPREAD_MS = 3000;
 export const LONG_SPREAD_MS = 10_000;
 
 /**
- * After this many failed WebSockets in a row, the web app changes to polling. If no WebSocket has ever worked, the web
- * app changes after the first failure.
- */
-export const SOCKET_FAILURES_MAX = 2;
-
-/**
- * How often the web app tries to open a WebSocket while polling. The first attempt comes sooner, because the usual
- * cause of the fallback to polling is a short server outage, not a network that blocks WebSockets.
+ * How often the web app tries to open a WebSocket while polling. The first attempt comes sooner, because a single
+ * WebSocket may have failed by chance, for example while the server was starting.
  */
 export const SOCKET_PROBE_EVERY_MS = 30_000;
 export const SOCKET_PROBE_FIRST_MS = 2000;

@@ -27,6 +27,7 @@ function createSocket(url: string): WebSocket | null {
 export function openWebSocket(bridge: Bridge, events: ConnectionEvents): ServerConnection {
   const socket = createSocket(urlAt(bridge, "ws?parts"));
   let parts = "";
+  let hasAnswered = false;
   let isClosed = false;
   const end = (reportsClose: boolean) => {
     if (isClosed) return;
@@ -42,10 +43,14 @@ export function openWebSocket(bridge: Bridge, events: ConnectionEvents): ServerC
   socket.onopen = () => {
     if (isClosed) return;
     for (const frame of [KEEP_ALIVE, WATCH_FITNESS]) socket.send(JSON.stringify(frame));
-    events.opened();
   };
   socket.onmessage = (message) => {
     if (isClosed || typeof message.data !== "string") return;
+    // Some proxies accept the handshake and transfer nothing. The server greets unasked, so waiting costs no round trip.
+    if (!hasAnswered) {
+      hasAnswered = true;
+      events.opened();
+    }
     const text = message.data;
     if (text.startsWith(MORE_FOLLOWS)) {
       parts += text.slice(1);

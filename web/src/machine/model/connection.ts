@@ -25,6 +25,7 @@ export type Obstacle =
 
 export interface Connection {
   phase: ConnectionPhase;
+  /** A connection that begins with `ws` changes to `poll` before it opens, if the network blocks WebSockets. */
   transport: Transport;
   /**
    * The serial number of the current connection. Each connection event carries its connection's number, so that the
@@ -36,14 +37,8 @@ export interface Connection {
    * the next attempt grows with this number.
    */
   tries: number;
-  socketFailures: number;
-  /**
-   * Whether a WebSocket has received anything since the web app was loaded. If none has, the network may block
-   * WebSockets, and the web app changes to polling after the first failure.
-   */
+  /** Whether a WebSocket has received anything since the web app was loaded. Then a silent one gets more time. */
   socketWorked: boolean;
-  /** Whether polling has failed too. Then the server was down, and WebSockets may work again when it is back. */
-  wasServerDown: boolean;
   /** Whether the server has said that it stops, so that all its browsers lose their connections together. */
   isServerStopping: boolean;
   /** Whether the web app's URL forces polling over plain HTTP instead of a WebSocket. */
@@ -110,7 +105,6 @@ export function initialConnection(): Connection {
     transport: "ws",
     serial: 0,
     tries: 0,
-    socketFailures: 0,
     socketWorked: false,
     pollOnly: false,
     node: "",
@@ -119,7 +113,6 @@ export function initialConnection(): Connection {
     search: null,
     moves: [],
     hasNoNode: false,
-    wasServerDown: false,
     isServerStopping: false,
     nodeCheckedAt: 0,
     receivedAt: 0,

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { changeDraft } from "../messages/composer";
-import { backoffMs, connectionState, retryNow, reconnect } from "./connection";
+import { backoffMs, connectionState, onFallbackToPolling, retryNow, reconnect } from "./connection";
 import { openRoom } from "../rooms/rooms";
 import { changeName, chooseName, signOut } from "./session";
 import { TestClient } from "../testClient";
@@ -12,6 +12,14 @@ const openedTransports = (client: TestClient) =>
 function failConnection(client: TestClient): void {
   client.dispatch({ type: "connection_closed", serial: client.state.connection.serial });
   client.dispatch({ type: "retry_due", serial: client.state.connection.serial });
+}
+
+function pollingClient(): TestClient {
+  const client = new TestClient();
+  client.start({ name: "mia", token: "token" });
+  client.run(onFallbackToPolling);
+  client.connect();
+  return client;
 }
 
 describe("the connection", () => {
@@ -59,33 +67,23 @@ describe("the connection", () => {
     expect(client.state.connection.phase).toBe("up");
   });
 
-  test("if the first WebSocket fails, the client polls, and if polling fails too, it alternates", () => {
-    const client = new TestClient();
-    client.start({ name: "mia", token: "token" });
-    for (let i = 0; i < 5; i++) {
-      client.dispatch({ type: "connection_opened", serial: client.state.connection.serial });
+  test("during an outage, each attempt begins with a WebSocket", () => {
+    const client = TestClient.inLobby();
+    for (let i = 0; i < 3; i++) {
       failConnection(client);
+      client.run(onFallbackToPolling);
+      client.dispatch({ type: "connection_opened", serial: client.state.connection.serial });
+      client.dispatch({ type: "connection_data", serial: client.state.connection.serial });
     }
-    expect(openedTransports(client)).toEqual(["ws", "poll", "ws", "poll", "ws", "poll"]);
+    expect(openedTransports(client)).toEqual(["ws", "ws", "ws"]);
     expect(connectionState(client.state.connection)).toBe("offline");
   });
 
-  test("if the first WebSocket opens but receives nothing, the client polls within 1.5 seconds", () => {
-    const client = new TestClient();
-    client.start({ name: "mia", token: "token" });
-    client.dispatch({ type: "connection_opened", serial: client.state.connection.serial });
-    client.advance(1500);
-    client.dispatch({ type: "retry_due", serial: client.state.connection.serial });
-    expect(openedTransports(client)).toEqual(["ws", "poll"]);
-  });
-
-  test("if a WebSocket has worked before, the client polls only after two failures in a row", () => {
-    const client = TestClient.inLobby();
+  test("a polling client that loses its connection polls again, and tries a WebSocket if that fails", () => {
+    const client = pollingClient();
     failConnection(client);
     failConnection(client);
-    expect(client.state.connection.transport).toBe("ws");
-    failConnection(client);
-    expect(client.state.connection.transport).toBe("poll");
+    expect(openedTransports(client)).toEqual(["poll", "ws"]);
   });
 
   test("a client whose working connections are lost does not start polling", () => {
@@ -98,10 +96,7 @@ describe("the connection", () => {
   });
 
   test("a polling client switches to a WebSocket when a probe succeeds", () => {
-    const client = new TestClient();
-    client.start({ name: "mia", token: "token" });
-    failConnection(client);
-    client.connect();
+    const client = pollingClient();
     expect(connectionState(client.state.connection)).toBe("polling");
     client.advance(33_000);
     expect(client.effects.filter((effect) => effect.type === "probe_socket")).toHaveLength(2);
@@ -112,10 +107,7 @@ describe("the connection", () => {
   });
 
   test("a polling client waits for an answer before it switches to a WebSocket", () => {
-    const client = new TestClient();
-    client.start({ name: "mia", token: "token" });
-    failConnection(client);
-    client.connect();
+    const client = pollingClient();
     client.settle(3000);
     const answers: unknown[] = [];
     client.run((context) => context.ask({ type: "ping" }, (answer) => answers.push(answer?.type)));

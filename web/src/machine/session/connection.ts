@@ -1,6 +1,6 @@
 /**
- * Decides when the web app opens, checks, closes and retries its connection to the server, and whether it uses a
- * WebSocket or polling.
+ * Decides when the web app opens, checks, closes and retries its connection to the server, and when it leaves polling
+ * for a WebSocket. `transport/fallback.ts` decides whether a new connection has to poll.
  *
  * Each connection has a serial number, so that the web app can ignore events of older connections.
  */
@@ -11,7 +11,6 @@ import {
   LONG_SPREAD_MS,
   SPREAD_MS,
   QUICK_PONG_WAIT_MS,
-  FIRST_SOCKET_TIMEOUT_MS,
   SIGN_IN_TIMEOUT_MS,
   CONNECT_TIMEOUT_MS,
   PONG_WAIT_MS,
@@ -19,7 +18,6 @@ import {
   SOCKET_PROBE_FIRST_MS,
   RETRY_LATE_MS,
   PING_AFTER_MS,
-  SOCKET_FAILURES_MAX,
 } from "../../protocol/limits";
 import { hasDiskTrouble, isCutOff } from "../../protocol/fitness";
 import type { ServerFrame } from "../../protocol/frames";
@@ -67,11 +65,15 @@ export function openConnection(context: UpdateContext, bridge?: string): void {
   context.addEffect({ type: "open", serial: connection.serial, transport: connection.transport, bridge });
 }
 
-export function startDeadline({ state: { connection }, now }: UpdateContext): void {
-  connection.deadline = now + (isUnprovenSocket(connection) ? FIRST_SOCKET_TIMEOUT_MS : CONNECT_TIMEOUT_MS);
+export function onFallbackToPolling({ state }: UpdateContext): void {
+  state.connection.transport = "poll";
 }
 
-/** The search for a bridge has a deadline of its own, and must not make a WebSocket look blocked. */
+export function startDeadline({ state: { connection }, now }: UpdateContext): void {
+  connection.deadline = now + CONNECT_TIMEOUT_MS;
+}
+
+/** The search for a bridge has a deadline of its own. */
 export function suspendDeadline({ state }: UpdateContext): void {
   state.connection.deadline = null;
 }
@@ -81,7 +83,7 @@ export function onConnectionOpened(context: UpdateContext): void {
   if (connection.phase !== "opening") return;
   connection.phase = "signing_in";
   connection.receivedAt = context.now;
-  if (!isUnprovenSocket(connection)) connection.deadline = context.now + CONNECT_TIMEOUT_MS;
+  startDeadline(context);
   sendSignIn(context);
 }
 
@@ -98,26 +100,10 @@ export function sendSignIn(context: UpdateContext): void {
 export function onConnectionData(context: UpdateContext): void {
   const connection = context.state.connection;
   connection.hasReceived = true;
-  if (connection.transport === "ws") {
-    connection.socketWorked = true;
-    connection.wasServerDown = false;
-  }
+  if (connection.transport === "ws") connection.socketWorked = true;
   connection.receivedAt = context.now;
   connection.pingSentAt = null;
   connection.deadline = null;
-}
-
-/**
- * Tries a WebSocket as soon as polling has found the server up again. Otherwise the web app would load its rooms twice,
- * once over each transport.
- */
-export function leavePollingAfterOutage(context: UpdateContext): void {
-  const { connection, token } = context.state;
-  if (connection.transport !== "poll" || !connection.wasServerDown) return;
-  connection.wasServerDown = false;
-  if (token === null) return;
-  connection.transport = "ws";
-  reconnect(context);
 }
 
 /** Closes the connection and schedules the next attempt, as if the connection had been lost. */
@@ -141,6 +127,8 @@ export function onConnectionLost(context: UpdateContext): void {
   const { connection, name, token } = context.state;
   if (connection.phase === "idle" || connection.phase === "ended" || connection.phase === "waiting") return;
   const previousPhase = connection.phase;
+  // If polling has failed too, the server was down, and WebSockets may work when it is back.
+  if (previousPhase !== "up" && !connection.pollOnly) connection.transport = "ws";
   if (!connection.hasReceived && connection.obstacle?.kind !== "error_page") connection.obstacle = null;
   resetConnection(context);
   if (name === null && token === null) {
@@ -148,7 +136,6 @@ export function onConnectionLost(context: UpdateContext): void {
     context.state.signInForm.busy = false;
     return;
   }
-  chooseTransport(connection);
   scheduleReconnect(context, previousPhase === "up" ? 0 : connection.tries);
 }
 
@@ -170,33 +157,6 @@ function returnSpreadMs({ connection, sessionCount, outbox, visible }: State, tr
   const seemsDown = tries > 0 || connection.isServerStopping;
   if (!seemsDown || sessionCount === 0 || outbox.length > 0) return 0;
   return visible ? SPREAD_MS : LONG_SPREAD_MS;
-}
-
-/**
- * Returns whether the web app is trying a WebSocket and has never yet received data over one. Some proxies and browser
- * extensions block WebSockets, or let them open but pass no data.
- */
-function isUnprovenSocket(connection: Connection): boolean {
-  return connection.transport === "ws" && !connection.socketWorked;
-}
-
-/**
- * Chooses the transport for the next attempt. The web app changes to polling if no WebSocket has ever received
- * anything, or if the last two WebSockets have received nothing. If polling receives nothing either, the web app tries
- * both transports in turn.
- */
-function chooseTransport(connection: Connection): void {
-  if (connection.pollOnly) {
-    connection.transport = "poll";
-  } else if (connection.transport === "ws") {
-    connection.socketFailures = connection.hasReceived ? 0 : connection.socketFailures + 1;
-    if (!connection.socketWorked || connection.socketFailures >= SOCKET_FAILURES_MAX)
-      connection.transport = "poll";
-  } else if (!connection.hasReceived) {
-    connection.transport = "ws";
-    connection.socketFailures = SOCKET_FAILURES_MAX - 1;
-    connection.wasServerDown = connection.socketWorked;
-  }
 }
 
 /**
@@ -316,7 +276,7 @@ export function onSocketProbed(context: UpdateContext, greeting: ServerFrame | n
     connection.isSecure = true;
     if (isMember && token === null) [signInForm.member, signInForm.problem] = [signInForm.name, null];
   }
-  context.state.connection.socketWorked = true;
+  connection.socketWorked = true;
   switchToSocket(context);
 }
 
@@ -330,7 +290,6 @@ function switchToSocket(context: UpdateContext): void {
   // A new connection would lose the answer, for example to a search.
   if (hasPendingRequest(context.state, ({ kind }) => kind === "callback")) return probeSocketSoon(context);
   connection.transport = "ws";
-  connection.socketFailures = 0;
   reconnect(context);
 }
 
