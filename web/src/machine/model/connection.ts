@@ -93,7 +93,7 @@ export interface Connection {
   obstacle: Obstacle | null;
   /** In the phase `ended`: the reason why the web app must not reconnect. */
   endReason: string;
-  /** The work that waits until the connection is free, the oldest first. */
+  /** The work that waits until the connection is free, in the order in which it runs. */
   background: Set<(context: UpdateContext) => void>;
   /** The log of the node from which the loaded messages have their edits and reactions. */
   origin: string | null;

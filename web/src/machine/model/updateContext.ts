@@ -42,6 +42,12 @@ export class UpdateContext {
     this.state.connection.background.add(work);
   }
 
+  /** Queues work like `inBackground`, but ahead of the rest, because the user sees what is missing. */
+  firstInBackground(works: ((context: UpdateContext) => void)[]): void {
+    const { connection } = this.state;
+    connection.background = new Set([...works, ...connection.background]);
+  }
+
   showToast(text: string, tone: Toast["tone"] = "info", undo?: Toast["undo"]): void {
     const toasts = this.state.toasts;
     if (toasts.some((other) => other.text === text)) return;

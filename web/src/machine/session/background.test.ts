@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { acknowledgeUrgent, addToOutbox } from "../messages/outbox";
 import { leaveRoom, openRoom } from "../rooms/rooms";
 import { TestClient } from "../testClient";
+import { requestThreads } from "../threads/threads";
 import { BOB, entry, LENA, only, roomFrame, wireMessage } from "../testFrames";
 
 const names = (prefix: string, count: number): string[] =>
@@ -47,6 +48,16 @@ test("the other requests go two at a time, until all rooms are joined", () => {
     for (const frame of client.node.handle(request)) client.receive(frame);
   }
   expect([...client.node.rooms.values()].filter(({ isJoined }) => isJoined)).toHaveLength(16);
+});
+
+test("the open room's reply counts take the next free place, ahead of the rest of a start", () => {
+  const client = cutOff();
+  for (const request of client.signIn())
+    for (const frame of client.node.handle(request)) client.receive(frame);
+  const inFlight = client.takeSent();
+  client.run(requestThreads, "lobby", ["bob.1"]);
+  expect(client.takeSent()).toEqual([]);
+  expect(client.answer(inFlight)[inFlight.length]).toMatchObject({ type: "threads", ids: ["bob.1"] });
 });
 
 test("a direct message that arrives while its conversation waits hides no missed one", () => {

@@ -32,11 +32,11 @@ export function requestThreads(context: UpdateContext, name: string, shown: stri
   const wanted = [...new Set([...threads.changed, ...shown.filter((id) => !threads.known.has(id))])];
   if (threads.changed.length > 0) threads.changed = [];
   for (const id of wanted) threads.known.add(id);
-  for (let at = 0; at < wanted.length; at += THREAD_IDS_MAX) {
-    const ids = wanted.slice(at, at + THREAD_IDS_MAX);
-    threads.awaited++;
-    context.inBackground((context) => askSummaries(context, room, ids));
-  }
+  const batches: string[][] = [];
+  for (let at = 0; at < wanted.length; at += THREAD_IDS_MAX)
+    batches.push(wanted.slice(at, at + THREAD_IDS_MAX));
+  threads.awaited += batches.length;
+  context.firstInBackground(batches.map((ids) => (later) => askSummaries(later, room, ids)));
 }
 
 function askSummaries(context: UpdateContext, room: Room, ids: string[]): void {
