@@ -1,5 +1,6 @@
 //! The questions that the web bridge itself has for a node. One that [seeks a node](Ask::seeks_node) waits until a node
-//! that knows it is linked, and is asked again if that node is lost. Any other is only for the linked node.
+//! that knows it is linked, and is asked again if that node is lost. One that only [waits for a link](Ask::waits_for_link)
+//! takes whichever node comes next. Any other is only for the linked node.
 
 use std::collections::BTreeMap;
 
@@ -33,7 +34,7 @@ impl OpenAsks {
             return Err(too_many_asks());
         }
         let (reply, answer) = oneshot::channel();
-        if !ask.seeks_node() && !self.is_known(ask.name()) {
+        if !can_be_answered(&ask, self.known.as_deref()) {
             return Ok(answer);
         }
         let open = OpenAsk {
@@ -49,8 +50,11 @@ impl OpenAsks {
     /// Records which questions a newly linked node answers, or with `None` that the link is lost.
     pub fn set_known(&mut self, known: Option<Vec<String>>) {
         self.known = known;
-        self.waiting
-            .retain(|_, open| open.ask.seeks_node() && !open.reply.is_closed());
+        self.waiting.retain(|_, open| {
+            open.ask.waits_for_link()
+                && can_be_answered(&open.ask, self.known.as_deref())
+                && !open.reply.is_closed()
+        });
         for open in self.waiting.values_mut() {
             open.is_sent = false;
         }
@@ -101,5 +105,53 @@ impl OpenAsks {
     /// Ends the wait of all callers.
     pub(super) fn give_up(&mut self) {
         self.waiting.clear();
+    }
+}
+
+/// `known` has the questions that the linked node answers; `None` without a link.
+fn can_be_answered(ask: &Ask, known: Option<&[String]>) -> bool {
+    match known {
+        Some(known) => ask.seeks_node() || known.iter().any(|name| name == ask.name()),
+        None => ask.waits_for_link(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::sync::oneshot::error::TryRecvError;
+
+    use super::*;
+
+    fn snooze() -> Ask {
+        serde_json::from_str(r#"{"ask":"snooze","token":"t"}"#).unwrap()
+    }
+
+    fn link(asks: &mut OpenAsks, known: &str) {
+        asks.set_known(Some(vec![known.to_owned()]));
+    }
+
+    #[test]
+    fn a_snooze_fails_at_an_old_node_and_does_not_move_the_link() {
+        let mut asks = OpenAsks::default();
+        let before_link = asks.add(snooze()).unwrap();
+        link(&mut asks, "acknowledge");
+        let after_link = asks.add(snooze()).unwrap();
+        assert_eq!(asks.unknown(), None);
+        for mut answer in [before_link, after_link] {
+            assert_eq!(answer.try_recv(), Err(TryRecvError::Closed));
+        }
+    }
+
+    #[test]
+    fn a_snooze_is_asked_again_after_a_failover() {
+        let mut asks = OpenAsks::default();
+        link(&mut asks, "snooze");
+        let _answer = asks.add(snooze()).unwrap();
+        asks.write_new(&mut Vec::new());
+        asks.set_known(None);
+        link(&mut asks, "snooze");
+        let mut output = Vec::new();
+        asks.write_new(&mut output);
+        assert!(String::from_utf8(output).unwrap().contains("snooze"));
     }
 }

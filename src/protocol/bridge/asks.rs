@@ -224,12 +224,14 @@ impl Ask {
     }
 
     /// Returns whether the question waits for a node that knows it, and moves the link there. Any stranger causes questions
-    /// about SSH keys and calendars, and the bridge can do without their answers.
+    /// about SSH keys and calendars, and the bridge can do without their answers. No node snoozes while one is too old.
     pub fn seeks_node(&self) -> bool {
-        matches!(
-            self,
-            Ask::SignOn(_) | Ask::Acknowledge { .. } | Ask::Snooze { .. }
-        )
+        matches!(self, Ask::SignOn(_) | Ask::Acknowledge { .. })
+    }
+
+    /// Returns whether the question waits while the bridge has no link, and is asked again after the loss of one.
+    pub fn waits_for_link(&self) -> bool {
+        self.seeks_node() || matches!(self, Ask::Snooze { .. })
     }
 }
 
