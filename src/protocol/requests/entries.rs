@@ -10,6 +10,9 @@ use crate::{MessageId, Ts, Uid};
 /// The reaction that pins a message.
 pub const PIN: &str = "📌";
 
+/// The nonce of a question for approval, which `chat ask` sends, begins with this word and a hyphen.
+pub const APPROVAL_NONCE_WORD: &str = "ask";
+
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
 pub struct UnreadMessage {

@@ -1,9 +1,7 @@
 //! A question of `chat ask`. Its author has added both 👍 and 👎, so that an answer is one click.
 
+use chat_protocol::requests::APPROVAL_NONCE_WORD;
 use chat_protocol::server::Message;
-
-/// `chat ask` marks its questions for approval by this beginning of their nonces.
-const NONCE_PREFIX: &str = "ask-";
 
 /// The reactions that answer a question, and what they mean.
 pub(crate) const ANSWERS: [(&str, &str); 2] = [("👍", "yes"), ("👎", "no")];
@@ -16,7 +14,8 @@ pub(crate) fn offered_answer(message: &Message, emoji: &str) -> Option<&'static 
 
 /// Returns whether the message is a question that still offers its answers.
 pub(crate) fn is_question(message: &Message) -> bool {
-    message.nonce.as_str().starts_with(NONCE_PREFIX)
+    let parts = message.nonce.as_str().split_once('-');
+    parts.is_some_and(|(word, _)| word == APPROVAL_NONCE_WORD)
         && ANSWERS.iter().all(|(emoji, _)| {
             let names = message.reactions.get(*emoji);
             names.is_some_and(|names| names.contains(&message.from))

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use chat_client::connection::new_nonce;
+use chat_protocol::requests::APPROVAL_NONCE_WORD;
 use chat_protocol::{Nonce, Uid};
 use data_encoding::HEXLOWER;
 
@@ -25,7 +26,7 @@ pub(super) struct QuestionNonce {
 impl QuestionNonce {
     pub(super) fn create(kind: Kind, people: &BTreeSet<Uid>) -> Nonce {
         let word = match kind {
-            Kind::Approval => "ask",
+            Kind::Approval => APPROVAL_NONCE_WORD,
             Kind::Text => "asktext",
         };
         nonce(&format!(
@@ -42,7 +43,7 @@ impl QuestionNonce {
         };
         Some(QuestionNonce {
             kind: match word {
-                "ask" => Kind::Approval,
+                APPROVAL_NONCE_WORD => Kind::Approval,
                 "asktext" => Kind::Text,
                 _ => return None,
             },
