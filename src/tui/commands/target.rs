@@ -21,39 +21,40 @@ pub(super) fn hold(state: &mut State, command: Option<TerminalCommand>, argument
     let place = state.composer_place();
     let held = state.intent.command.take();
     let held = held.filter(|held| held.place == place && held.mark == mark);
-    let Some(mut targets) = held.or_else(|| capture(state)) else {
-        return;
+    let mut targets = match held {
+        Some(held) if held.newest.is_some() => held,
+        // The messages may have been loaded meanwhile. The pages do not depend on them.
+        Some(held) => CommandTargets {
+            pages: held.pages,
+            ..capture(state)
+        },
+        None => capture(state),
     };
     let kind = command.and_then(|command| kind_for(state, command, arguments));
     targets.shown = kind.and_then(|kind| {
-        targets
-            .marked
-            .as_ref()
-            .or(targets.newest.get(&kind))
-            .cloned()
+        let newest = targets.newest.as_ref()?;
+        targets.marked.as_ref().or(newest.get(&kind)).cloned()
     });
     state.intent.command = Some(targets);
 }
 
-fn capture(state: &State) -> Option<CommandTargets> {
+fn capture(state: &State) -> CommandTargets {
     use TargetKind::{Any, OfOthers, Own, Pinned, Thread, WithLink};
-    let room = state
-        .room()
-        .filter(|_| sending::newest_first(state).is_ok())?;
     let kinds = [Any, OfOthers, Own, Pinned, WithLink, Thread].into_iter();
-    Some(CommandTargets {
+    let newest = kinds.filter_map(|kind| Some((kind, newest_now(state, kind).ok()??)));
+    CommandTargets {
         place: state.composer_place(),
-        mark: room.found.clone(),
+        mark: state.room().and_then(|room| room.found.clone()),
         marked: selection::marked(state),
-        newest: kinds
-            .filter_map(|kind| Some((kind, newest_now(state, kind).ok()??)))
-            .collect(),
+        newest: sending::newest_first(state)
+            .is_ok()
+            .then(|| newest.collect()),
         shown: None,
         pages: state
             .awaiting_me()
             .map(|urgent| urgent.id.clone())
             .collect(),
-    })
+    }
 }
 
 fn kind_for(state: &State, command: TerminalCommand, arguments: &str) -> Option<TargetKind> {
@@ -106,8 +107,9 @@ pub(super) fn picked_or(state: &State, kind: TargetKind) -> Result<MessageId, St
 
 /// Returns the message that was the newest of its kind when the user began the command.
 pub(super) fn newest(state: &State, kind: TargetKind) -> Result<MessageId, String> {
-    let id = match &state.intent.command {
-        Some(targets) => targets.newest.get(&kind).cloned(),
+    let targets = state.intent.command.as_ref();
+    let id = match targets.and_then(|targets| targets.newest.as_ref()) {
+        Some(newest) => newest.get(&kind).cloned(),
         None => newest_now(state, kind)?,
     };
     let id = id.ok_or(match kind {

@@ -77,7 +77,8 @@ pub(crate) struct CommandTargets {
     pub mark: Option<MessageId>,
     /// The same, if it was on the screen.
     pub marked: Option<MessageId>,
-    pub newest: HashMap<TargetKind, MessageId>,
+    /// `None` while the room's newest messages are not loaded.
+    pub newest: Option<HashMap<TargetKind, MessageId>>,
     /// The urgent messages that were waiting for the user.
     pub pages: Vec<MessageId>,
     /// The message of the command that is typed now, which is shown above the composer.
