@@ -95,7 +95,7 @@ pub(crate) async fn react_as_chat(
     store_own_event(shared, room, nonce, Body::React { id, emoji, on }).await
 }
 
-async fn store_own_event(
+pub(crate) async fn store_own_event(
     shared: &Shared,
     room: RoomKey,
     nonce: Nonce,

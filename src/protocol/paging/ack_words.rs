@@ -4,8 +4,9 @@ use jiff::tz::TimeZone;
 
 use super::PageCommand;
 use crate::admin::ClientZone;
+use crate::requests::UrgentMessage;
 use crate::times::parse_future_time;
-use crate::{ClientFrame, MessageId, Ts, request};
+use crate::{ClientFrame, Ts, request};
 
 /// The words in the longest time, which is `1 d 12 h 30 m`.
 const TIME_WORDS_MAX: usize = 6;
@@ -77,9 +78,14 @@ impl AckIntent {
     }
 
     /// Without a `zone`, the node takes the user's stored one.
-    pub fn request(&self, id: MessageId, zone: Option<ClientZone>) -> ClientFrame {
+    pub fn request(&self, page: &UrgentMessage, zone: Option<ClientZone>) -> ClientFrame {
+        let id = page.id.clone();
         match self.clone() {
-            AckIntent::Acknowledge => request::Acknowledge { id: Some(id) }.into(),
+            AckIntent::Acknowledge => request::Acknowledge {
+                id: Some(id),
+                deferred_at: Some(page.seen_deferral()),
+            }
+            .into(),
             AckIntent::Snooze(until) => request::Snooze { id, until, zone }.into(),
             AckIntent::HandOver(to) => request::HandOver { id, to }.into(),
         }

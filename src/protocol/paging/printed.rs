@@ -86,7 +86,7 @@ impl PrintedUrgent {
         }
         let requests = chosen
             .into_iter()
-            .map(|message| intent.request(message.id.clone(), None));
+            .map(|message| intent.request(message, None));
         Ok(requests.collect())
     }
 
@@ -146,7 +146,7 @@ mod tests {
 
     fn acknowledged(printed: &PrintedUrgent, words: &str) -> Result<Vec<String>, String> {
         let nonce = |request| match request {
-            ClientFrame::Acknowledge { id: Some(id) } => id.nonce().as_str().to_owned(),
+            ClientFrame::Acknowledge { id: Some(id), .. } => id.nonce().as_str().to_owned(),
             other => panic!("{other:?}"),
         };
         let requests = printed.acknowledge(words, |_| false)?;

@@ -15,6 +15,9 @@ pub const ACKNOWLEDGED: &str = "✅";
 /// The reaction that shows simple clients that a message is urgent. It does not make one so.
 pub const URGENT_SIGN: &str = "🚨";
 
+/// The `deferred_at` of an acknowledgement whose sender has seen no snooze and no handover of the page.
+pub const NEVER_DEFERRED: Ts = Ts(0);
+
 /// The number of a page's rounds in its first hour.
 pub const URGENT_ROUNDS: u32 = 12;
 
@@ -115,6 +118,9 @@ pub struct UrgentMessage {
     /// It is open because this person has handed it over.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub handed_over_by: Option<NamedUser>,
+    /// The time of its last snooze or handover. An acknowledgement repeats it, to say what the user has seen.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub deferred_at: Option<Ts>,
 }
 
 /// A row of a page's timeline. It is no message: it notifies nobody, and is never unread.
@@ -223,6 +229,11 @@ impl UrgentMessage {
             Some(_) => self.name(),
             None => &self.text,
         }
+    }
+
+    /// Returns the `deferred_at` for an acknowledgement of the page in this state.
+    pub fn seen_deferral(&self) -> Ts {
+        self.deferred_at.unwrap_or(NEVER_DEFERRED)
     }
 
     /// Returns the node's decision. Without one, an open message alerts all whom it names.

@@ -261,8 +261,10 @@ requests! {
     #[derive(Default)]
     "urgent_messages" UrgentMessages { after: Option<String>, resolved: Option<bool> }
         -> UrgentMessages, paged by after => Person, NoShell, Plain, Other, NoRoom, Forward;
-    /// Acknowledges an urgent message that names the user; without `id`, all that are open.
-    "acknowledge" Acknowledge { id: Option<MessageId> } -> UrgentMessages => Person, NoShell, Plain, Page, NoRoom, Forward;
+    /// Acknowledges an urgent message that names the user; without `id`, all that are open. `deferred_at` is that of the
+    /// page as the user saw it, or 0 if it had none. The request then fails if a later snooze or handover exists.
+    "acknowledge" Acknowledge { id: Option<MessageId>, deferred_at: Option<Ts> }
+        -> UrgentMessages => Person, NoShell, Plain, Page, NoRoom, Forward;
     /// Takes a page until a time such as `30m` or `08:00`, when it rings again. Without `zone`, the user's stored one counts.
     "snooze" Snooze { id: MessageId, until: String, zone: Option<ClientZone> }
         -> UrgentMessages => Person, NoShell, Plain, Page, NoRoom, Forward;

@@ -155,6 +155,11 @@ pub enum OutboxChange {
     Topic {
         topic: String,
     },
+    /// `deferred_at` is the page's last snooze or handover that the user saw.
+    Acknowledge {
+        id: MessageId,
+        deferred_at: Ts,
+    },
 }
 
 impl OutboxChange {
@@ -162,7 +167,9 @@ impl OutboxChange {
     /// edited.
     pub fn is_valid(&self) -> bool {
         match self {
-            OutboxChange::Edit { .. } | OutboxChange::Delete { .. } => true,
+            OutboxChange::Edit { .. }
+            | OutboxChange::Delete { .. }
+            | OutboxChange::Acknowledge { .. } => true,
             OutboxChange::React { emoji, .. } => {
                 parse_emoji(emoji).is_ok_and(|parsed| parsed == *emoji)
             }
@@ -172,9 +179,10 @@ impl OutboxChange {
         }
     }
 
-    pub fn frame(self, room: RoomRef, nonce: Option<Nonce>) -> ClientFrame {
+    /// Returns `None` for an acknowledgement, which is no write to a room.
+    pub fn frame(self, room: RoomRef, nonce: Option<Nonce>) -> Option<ClientFrame> {
         let after = None;
-        match self {
+        Some(match self {
             OutboxChange::Edit { id, text, .. } => ClientFrame::Edit {
                 room,
                 id,
@@ -202,6 +210,7 @@ impl OutboxChange {
                 nonce,
                 after,
             },
-        }
+            OutboxChange::Acknowledge { .. } => return None,
+        })
     }
 }

@@ -72,7 +72,9 @@ pub fn with_waiting<'a>(state: &State, stored: &'a Message) -> Cow<'a, Message> 
             OutboxChange::React { emoji, on, .. } => {
                 set_reaction(message.to_mut(), emoji, &me.name, *on);
             }
-            OutboxChange::Delete { .. } | OutboxChange::Topic { .. } => {}
+            OutboxChange::Delete { .. }
+            | OutboxChange::Topic { .. }
+            | OutboxChange::Acknowledge { .. } => {}
         }
     }
     message
@@ -99,7 +101,7 @@ pub fn pending_labels(state: &State, id: &MessageId) -> Vec<String> {
             OutboxChange::Edit { .. } => ("edit", "changing".to_owned()),
             OutboxChange::Delete { .. } => ("deletion", "deleting".to_owned()),
             OutboxChange::React { emoji, on, .. } => (emoji.as_str(), reaction_label(emoji, *on)),
-            OutboxChange::Topic { .. } => continue,
+            OutboxChange::Topic { .. } | OutboxChange::Acknowledge { .. } => continue,
         };
         labels.retain(|(earlier, _)| *earlier != subject);
         labels.push((subject, format!(" … {does}")));
@@ -158,7 +160,8 @@ fn changes_of<'a>(
     changes(state).filter(move |(_, change)| match change {
         OutboxChange::Edit { id, .. }
         | OutboxChange::Delete { id }
-        | OutboxChange::React { id, .. } => id == message,
+        | OutboxChange::React { id, .. }
+        | OutboxChange::Acknowledge { id, .. } => id == message,
         OutboxChange::Topic { .. } => false,
     })
 }

@@ -72,6 +72,10 @@ mod tests {
                 replaces: Some("one line".to_owned()),
             },
             OutboxChange::Delete { id: id.clone() },
+            OutboxChange::Acknowledge {
+                id: id.clone(),
+                deferred_at: chat_protocol::Ts(7),
+            },
             OutboxChange::React {
                 id: id.clone(),
                 emoji,

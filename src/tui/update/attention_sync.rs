@@ -10,13 +10,14 @@ use crate::model::state::State;
 use crate::personal::preferences;
 use crate::text::sanitize::sanitize_text;
 use crate::threads::following;
-use crate::urgent::alerts;
+use crate::urgent::{alerts, unsent_acknowledgements};
 
 /// After a busy node has refused the first requests, the client repeats them after this time.
 const RETRY_AFTER: Duration = Duration::from_secs(5);
 
 /// Sends the requests that are due. The client calls this after each event.
 pub(super) fn request(state: &mut State) {
+    unsent_acknowledgements::send(state);
     let now = state.now;
     let is_retry = state
         .attention

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use chat_client::Priority;
 use chat_markup::headline;
-use chat_protocol::requests::{ACKNOWLEDGED, URGENT_SIGN};
+use chat_protocol::requests::{NEVER_DEFERRED, URGENT_SIGN};
 use chat_protocol::requests::{Paginated, Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::{MessageId, request};
 
@@ -171,6 +171,7 @@ fn acknowledge_among(state: &mut State, id: Option<MessageId>, count: usize) -> 
         .filter(|id| state.me.is_none() && !state.is_acknowledging(id))
         .and_then(|id| state.offline.copy.message(id));
     let copied = copied.filter(|message| message.reactions.contains_key(URGENT_SIGN));
+    let deferred_at = waiting.map_or(NEVER_DEFERRED, UrgentMessage::seen_deferral);
     let (room, id, name) = match (waiting, copied, id) {
         (Some(urgent), ..) => (
             urgent.room.clone(),
@@ -185,19 +186,24 @@ fn acknowledge_among(state: &mut State, id: Option<MessageId>, count: usize) -> 
         (.., None) => return Err(why_none_waits(state)),
     };
     let named = name_among(&name, count);
+    let change = OutboxChange::Acknowledge {
+        id: id.clone(),
+        deferred_at,
+    };
     if !state.has_node() {
-        acknowledge_later(state, room, id, &named);
+        acknowledge_later(state, room, change, &named);
         return Ok(());
     }
     let done = format!("acknowledged: {named}");
-    // Unlike the reaction, this request stops the repeats even at a node that cannot store.
     state
         .ask_node(request::Acknowledge {
-            id: Some(id.clone()),
+            id: Some(id),
+            deferred_at: Some(deferred_at),
         })
         .on_failure(move |state, failure| {
             if failure.is_passing() {
-                acknowledge_later(state, room, id, &named);
+                state.attention.acknowledgement_failed_at = Some(state.now);
+                acknowledge_later(state, room, change, &named);
                 Ok(())
             } else {
                 Err(failure.why)
@@ -209,15 +215,10 @@ fn acknowledge_among(state: &mut State, id: Option<MessageId>, count: usize) -> 
         })
 }
 
-fn acknowledge_later(state: &mut State, room: String, id: MessageId, named: &str) {
+fn acknowledge_later(state: &mut State, room: String, change: OutboxChange, named: &str) {
     state.flash_news(format!(
         "your acknowledgement will be sent when a server answers: {named}"
     ));
-    let change = OutboxChange::React {
-        id,
-        emoji: ACKNOWLEDGED.to_owned(),
-        on: true,
-    };
     outbox::submit_in(state, room, OutboxContent::Change { change });
 }
 

@@ -4,3 +4,4 @@ pub(super) mod alerts;
 pub(super) mod correcting;
 pub(super) mod deferring;
 pub(super) mod sending;
+pub(super) mod unsent_acknowledgements;

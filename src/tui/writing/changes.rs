@@ -86,6 +86,7 @@ impl OutboxChange {
             OutboxChange::Delete { .. } => "deleting",
             OutboxChange::React { .. } => "the reaction",
             OutboxChange::Topic { .. } => "the topic",
+            OutboxChange::Acknowledge { .. } => "the acknowledgement",
         }
     }
 
@@ -120,7 +121,7 @@ impl OutboxChange {
                 unsent::set_reaction(&mut reacted, &emoji, me, on);
                 update.reactions = Some(reacted.reactions);
             }
-            OutboxChange::Topic { .. } => {}
+            OutboxChange::Topic { .. } | OutboxChange::Acknowledge { .. } => {}
         }
         Some(update)
     }

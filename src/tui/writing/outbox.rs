@@ -19,7 +19,7 @@ impl OutboxEntry {
         uid.or_else(|| RoomRef::parse(&self.room).ok())
     }
 
-    /// Returns `None` while the message waits for its files, or the edit is held back.
+    /// Returns `None` while the message waits for its files, or the edit is held back, and for an acknowledgement.
     pub(super) fn write_command(&mut self, files: &mut Files, now: Ts) -> Option<Command> {
         if self.held_edit().is_some() {
             return None;
@@ -44,7 +44,7 @@ impl OutboxEntry {
                 reply_to,
                 after: None,
             },
-            OutboxContent::Change { change } => change.frame(room, nonce),
+            OutboxContent::Change { change } => change.frame(room, nonce)?,
         };
         Some(Command::Write(frame))
     }

@@ -6,6 +6,7 @@ use chat_markup::slack_markup::with_emoji;
 use chat_protocol::error::ErrorCode;
 use chat_protocol::outgoing_text::{close_fences, messages};
 use chat_protocol::request;
+use chat_protocol::requests::ACKNOWLEDGED;
 use chat_protocol::server::{ErrorFrame, Message, Sent};
 use chat_protocol::typed_line::TypedLine;
 use chat_protocol::{MessageId, Nonce, Text};
@@ -143,7 +144,18 @@ pub fn react(state: &mut State, id: MessageId, emoji: String) -> Outcome {
     } else if on {
         state.device.remember_emoji(&emoji);
     }
-    changes::submit(state, OutboxChange::React { id, emoji, on })
+    // A plain reaction could not say which snooze or handover the user has seen.
+    let page = state.urgent_message(&id).filter(|page| {
+        page.may_snooze == Some(true) && (page.state.waits() || page.rings_at.is_some())
+    });
+    let change = match page {
+        Some(page) if on && emoji == ACKNOWLEDGED => OutboxChange::Acknowledge {
+            id,
+            deferred_at: page.seen_deferral(),
+        },
+        _ => OutboxChange::React { id, emoji, on },
+    };
+    changes::submit(state, change)
 }
 
 fn room_message<'a>(state: &'a State, id: &MessageId) -> Option<&'a Message> {

@@ -201,6 +201,33 @@ async fn the_first_button_takes_a_snoozed_page_for_good() {
 }
 
 #[tokio::test]
+async fn an_old_button_does_not_undo_the_snooze_of_a_colleague() {
+    let (mut team, token) = paged_team().await;
+    let id = first_page(&mut team).await["id"].take();
+    accepted(
+        &mut team.ann,
+        json!({"type": "hand_over", "id": id, "to": "bo"}),
+    )
+    .await;
+    accepted(
+        &mut team.bo,
+        json!({"type": "snooze", "id": id, "until": "30m"}),
+    )
+    .await;
+    let (status, text) = team.press(&token).await;
+    assert_eq!(status, 403);
+    assert!(text.contains("has snoozed the page"), "{text}");
+    assert!(first_page(&mut team).await["rings_at"].is_i64());
+
+    accepted(
+        &mut team.bo,
+        json!({"type": "hand_over", "id": id, "to": "ann"}),
+    )
+    .await;
+    assert_eq!(team.press(&token).await.1, "You have acknowledged 1 page.");
+}
+
+#[tokio::test]
 async fn the_second_button_does_not_make_an_acknowledged_page_ring_again() {
     let (mut team, token) = paged_team().await;
     team.press(&token).await;

@@ -6,9 +6,9 @@ use super::on_call_team::{Team, firing, resolved};
 use super::urgent::next_page;
 use crate::notifications::several_nodes::wait_up;
 use crate::support::Client;
-use crate::support::cluster::wait_until;
+use crate::support::cluster::{cut_link, history, linked_pair, wait_until};
 use crate::support::notifications::{add_topic, member, start_node};
-use crate::support::people::accepted;
+use crate::support::people::{PASSWORD, accepted, mend, wait_agreed};
 use crate::support::programs::Workspace;
 use crate::support::push_service::Service;
 
@@ -128,4 +128,43 @@ async fn a_snooze_ends_at_another_node_after_the_death_of_its_own() {
     })
     .await;
     assert!(next_page(&service).await.contains("the shop is down"));
+}
+
+#[tokio::test]
+async fn an_acknowledgement_on_the_other_side_of_a_partition_does_not_end_a_snooze() {
+    let (one, two) = linked_pair().await;
+    let new_member = async |name| {
+        let mut client = one.user_in(name, "ops").await;
+        accepted(&mut client, json!({"type": "password", "new": PASSWORD})).await;
+        client
+    };
+    new_member("ann").await;
+    let mut bo = new_member("bo").await;
+    let mut cy = new_member("cy").await;
+    let id = cy.say("ops", "@ann @bo the shop is down").await["id"].take();
+    accepted(&mut cy, json!({"type": "urgent", "id": id})).await;
+    wait_agreed(&[&one, &two]).await;
+    let mut ann = two.connect().await;
+    ann.user_join(json!({"name": "ann", "password": PASSWORD}))
+        .await;
+    wait_until("the second node has the page", async || {
+        only_page(&mut ann).await["id"] == id
+    })
+    .await;
+
+    cut_link(&one, &two).await;
+    let snooze = json!({"type": "snooze", "id": id, "until": "30m"});
+    let snoozed = accepted(&mut bo, snooze).await["messages"][0].take();
+    accepted(&mut ann, json!({"type": "acknowledge", "id": id})).await;
+    mend(&one, &two).await;
+    wait_until("the first node has the reaction", async || {
+        let messages = history(&mut cy, "ops").await;
+        messages
+            .iter()
+            .any(|message| message["reactions"]["✅"] == json!(["ann"]))
+    })
+    .await;
+    for client in [&mut ann, &mut bo] {
+        assert_eq!(only_page(client).await["rings_at"], snoozed["rings_at"]);
+    }
 }

@@ -2181,7 +2181,11 @@ paused_by?: string,
 /**
  * It is open because this person has handed it over.
  */
-handed_over_by?: NamedUser, };
+handed_over_by?: NamedUser, 
+/**
+ * The time of its last snooze or handover. An acknowledgement repeats it, to say what the user has seen.
+ */
+deferred_at?: Ts, };
 
 /**
  * A user in a list.
@@ -2347,7 +2351,7 @@ export type ClientFrame =
   | { "type": "urgent", id: MessageId, on?: boolean, continued?: boolean }
   | { "type": "unreached", id: MessageId }
   | { "type": "urgent_messages", after?: string, resolved?: boolean }
-  | { "type": "acknowledge", id?: MessageId }
+  | { "type": "acknowledge", id?: MessageId, deferred_at?: Ts }
   | { "type": "snooze", id: MessageId, until: string, zone?: ClientZone }
   | { "type": "hand_over", id: MessageId, to: string }
   | { "type": "calendar", user?: UserRef }
@@ -2585,7 +2589,7 @@ const isReplyExcerpt = check.objectOf({ id: check.text, from: check.text, text: 
 const isThreadState = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, replies: check.number, last: check.number, following: check.boolean, unread: check.number, first_unread: check.optional(check.text), newest_reply: check.optional(isReplyExcerpt) });
 const isGroup = check.objectOf({ name: check.text, members: check.arrayOf(isNamedUser), rotates: check.optional(check.boolean) });
 const isUncalledWord = check.objectOf({ word: check.text, likely: check.optional(check.text), text: check.text });
-const isUrgentMessage = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, headline: check.optional(check.text), people: check.arrayOf(isNamedUser), since: check.number, state: check.text, round: check.number, acknowledged_by: check.optional(isNamedUser), alert: check.optional(check.text), may_acknowledge: check.optional(check.boolean), may_resolve: check.optional(check.boolean), may_snooze: check.optional(check.boolean), rings_at: check.optional(check.number), paused_by: check.optional(check.text), handed_over_by: check.optional(isNamedUser) });
+const isUrgentMessage = check.objectOf({ room: check.text, id: check.text, from: check.text, text: check.text, headline: check.optional(check.text), people: check.arrayOf(isNamedUser), since: check.number, state: check.text, round: check.number, acknowledged_by: check.optional(isNamedUser), alert: check.optional(check.text), may_acknowledge: check.optional(check.boolean), may_resolve: check.optional(check.boolean), may_snooze: check.optional(check.boolean), rings_at: check.optional(check.number), paused_by: check.optional(check.text), handed_over_by: check.optional(isNamedUser), deferred_at: check.optional(check.number) });
 const isStoredReport = check.objectOf({ waiting: check.optional(check.text), unpageable: check.arrayOf(check.text) });
 const isFiring = check.objectOf({ labels: check.text, start: check.number, sender: check.number });
 const isAlertMessage = check.objectOf({ nonce: check.text, alerts: check.arrayOf(isFiring), urgency: check.optional(check.text), age_s: check.optional(check.number), unchanged_s: check.optional(check.number) });

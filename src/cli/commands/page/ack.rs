@@ -96,7 +96,7 @@ async fn change(
     page: &UrgentMessage,
     intent: &AckIntent,
 ) -> Result<Vec<UrgentMessage>, ExitError> {
-    let request = intent.request(page.id.clone(), Some(zone()));
+    let request = intent.request(page, Some(zone()));
     let answer = client.exchange(request).await?;
     match answer.into_answer::<answer::UrgentMessages>() {
         Ok(changed) => Ok(changed.messages),

@@ -247,3 +247,99 @@ async fn each_form_of_a_row_does_what_its_label_says() {
     }
     team.stop().await;
 }
+
+async fn acknowledge_seen(team: &mut SmallTeam, who: &str, id: &Value, seen: &Value) -> Value {
+    act(
+        team,
+        who,
+        "acknowledge",
+        id,
+        &format!(r#","deferred_at":{seen}"#),
+    )
+    .await
+}
+
+async fn listed_page(team: &mut SmallTeam) -> Value {
+    team.ask("eve", "urgent_messages").await["messages"][0].take()
+}
+
+#[tokio::test]
+async fn an_acknowledgement_does_not_undo_a_snooze_or_handover_that_its_sender_has_not_seen() {
+    let cases = [
+        ("snooze", r#","until":"30m""#, "eve has snoozed the page"),
+        (
+            "hand_over",
+            r#","to":"cleo""#,
+            "eve has handed the page over to cleo",
+        ),
+    ];
+    for (kind, fields, reason) in cases {
+        let mut team = SmallTeam::start().await;
+        let id = page(&mut team, "@eve the shop is down").await;
+        let deferred = act(&mut team, "eve", kind, &id, fields).await;
+
+        let refusal = acknowledge_seen(&mut team, "cleo", &id, &json!(0)).await;
+        assert!(refusal.to_string().contains(reason), "{refusal}");
+        assert_eq!(listed_page(&mut team).await, deferred);
+
+        let taken = acknowledge_seen(&mut team, "cleo", &id, &deferred["deferred_at"]).await;
+        assert_eq!(taken["acknowledged_by"]["name"], "cleo", "{taken}");
+        assert_eq!(taken["rings_at"], Null);
+        team.stop().await;
+    }
+}
+
+#[tokio::test]
+async fn an_acknowledgement_from_a_node_that_lacked_the_snooze_does_not_end_it() {
+    let mut team = SmallTeam::start().await;
+    let id = page(&mut team, "@eve the shop is down").await;
+    let snoozed = act(&mut team, "eve", "snooze", &id, r#","until":"30m""#).await;
+    // The other side of a partition stores this event.
+    let reaction = r#","room":"ops","emoji":"✅","nonce":"ack-0-8JQ2M4ZT5A3C8JQ2""#;
+    assert_eq!(act(&mut team, "cleo", "react", &id, reaction).await, Null);
+    assert_eq!(listed_page(&mut team).await, snoozed);
+
+    let taken = act(&mut team, "cleo", "acknowledge", &id, "").await;
+    assert_eq!(taken["acknowledged_by"]["name"], "cleo", "{taken}");
+    team.stop().await;
+}
+
+/// Returns the time and the text of the timeline's second row.
+async fn first_answer(team: &mut SmallTeam, id: &Value) -> (Value, Value) {
+    let mut row = thread(team, id).await["timeline"][1].take();
+    (row["at"].take(), row["text"].take())
+}
+
+#[tokio::test]
+async fn a_repeated_acknowledgement_keeps_the_time_of_the_first() {
+    let mut team = SmallTeam::start().await;
+    let id = page(&mut team, "@eve the shop is down").await;
+    act(&mut team, "cleo", "acknowledge", &id, "").await;
+    let first = first_answer(&mut team, &id).await;
+    assert_eq!(first.1, "cleo acknowledged");
+    for (who, kind, fields) in [
+        ("eve", "acknowledge", ""),
+        ("cleo", "acknowledge", ""),
+        ("cleo", "react", r#","room":"ops","emoji":"✅""#),
+        ("cleo", "snooze", r#","until":"30m""#),
+    ] {
+        act(&mut team, who, kind, &id, fields).await;
+        assert_eq!(first_answer(&mut team, &id).await, first, "{who} {kind}");
+    }
+    team.stop().await;
+}
+
+#[tokio::test]
+async fn an_erasure_keeps_the_time_of_an_acknowledgement() {
+    let mut team = SmallTeam::start().await;
+    let id = page(&mut team, "the shop is down").await;
+    act(&mut team, "cleo", "acknowledge", &id, "").await;
+    let (at, _) = first_answer(&mut team, &id).await;
+    let erase = r#"admin_change "confirm":true,"change":{"action":"erase","user":"cleo"}"#;
+    team.ask("shell", erase).await;
+    assert_eq!(
+        first_answer(&mut team, &id).await,
+        (at, json!("somebody acknowledged"))
+    );
+    team.stop().await;
+}

@@ -121,10 +121,13 @@ impl<'a> Paging<'a> {
         self.responders(page).may_acknowledge
     }
 
-    /// Returns the person whose acknowledgement counts.
-    pub(crate) async fn acknowledged_by(&self, page: Urgent) -> Result<Option<Uid>, StoreError> {
-        let state = self.urgent_states(vec![page]).await?.pop();
-        Ok(state.and_then(|state| state.acknowledged_by))
+    /// Call this before these people are erased, so that a page which one of them has acknowledged stays so.
+    pub(crate) async fn keep_acknowledgement(
+        &self,
+        page: Urgent,
+        people: &[Uid],
+    ) -> Result<(), Refusal> {
+        self.repeat_acknowledgement(page, people).await
     }
 
     /// Returns the timelines of the pages among these messages, as one, the oldest event first.

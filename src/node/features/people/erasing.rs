@@ -90,12 +90,8 @@ async fn keep_pins_and_acknowledgements(shared: &Shared, people: &[Uid]) -> Resu
             .await?;
     }
     for message in marked_with(ACKNOWLEDGED).await? {
-        let Some(page) = shared.accounts.urgent(&message.id).await? else {
-            continue;
-        };
-        let taker = shared.paging().acknowledged_by(page.clone()).await?;
-        if taker.is_some_and(|uid| people.contains(&uid)) {
-            own_messages::react_as_chat(shared, page.room, page.id, ACKNOWLEDGED, true).await?;
+        if let Some(page) = shared.accounts.urgent(&message.id).await? {
+            shared.paging().keep_acknowledgement(page, people).await?;
         }
     }
     Ok(())

@@ -8,6 +8,7 @@ use chat_protocol::{MessageId, RoomKey, Ts, Uid, UserName};
 use super::pagination::Page;
 use super::reader::Reader;
 use crate::store::error::StoreError;
+use crate::store::tables::event_rows::kind;
 use crate::store::tables::interner::Rid;
 
 /// The pinned messages of all rooms.
@@ -89,6 +90,33 @@ impl Reader {
             ))
         })?;
         times.collect()
+    }
+
+    /// Returns the author, the time and the nonce of each event that has added this reaction and was not taken back, the
+    /// earliest first. The table `reactions` has only each person's last one.
+    pub(crate) fn reaction_events(
+        &self,
+        id: &MessageId,
+        emoji: &str,
+    ) -> Result<Vec<(Uid, Ts, String)>, StoreError> {
+        let mut select = self.conn().prepare_cached(
+            "SELECT e.uid, e.ts, e.nonce, e.active
+             FROM updates u CROSS JOIN events e ON e.oid = u.oid AND e.seq = u.seq
+             WHERE u.target = ?1 AND e.kind = ?2 AND e.text = ?3 ORDER BY e.ts, e.active",
+        )?;
+        let mut rows = select.query((id.as_str(), kind::REACT, emoji))?;
+        let mut events = Vec::new();
+        while let Some(row) = rows.next()? {
+            let by = Uid::parse(&row.get::<_, String>(0)?);
+            let by = by.map_err(StoreError::damaged("a user's id"))?;
+            let is_added: bool = row.get(3)?;
+            if is_added {
+                events.push((by, Ts(row.get(1)?), row.get(2)?));
+            } else {
+                events.retain(|(author, ..)| *author != by);
+            }
+        }
+        Ok(events)
     }
 
     pub(crate) fn has_removed_reaction(

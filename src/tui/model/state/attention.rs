@@ -1,12 +1,11 @@
 //! The state that decides which messages need the user's attention: the user's names and groups, followed threads, and urgent messages.
 
 use chat_markup::{Mentions, fold_name, group_words, signed_names};
-use chat_protocol::Nonce;
 use chat_protocol::admin::ListName;
 use chat_protocol::requests::ACKNOWLEDGED;
 use chat_protocol::requests::{Group, ThreadState, Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::server::Message;
-use chat_protocol::{MessageId, Ts, Uid};
+use chat_protocol::{MessageId, Nonce, Ts, Uid};
 
 use super::State;
 use super::asking::Topic;
@@ -21,6 +20,10 @@ pub(crate) struct AttentionState {
     pub is_due: bool,
     /// When a busy node has refused that, so that the client asks again.
     pub refused_at: Option<Ts>,
+    /// The outbox's acknowledgements whose answers the client waits for.
+    pub sent_acknowledgements: Vec<Nonce>,
+    /// When one of them has last failed, so that the client sends it again.
+    pub acknowledgement_failed_at: Option<Ts>,
     pub groups: Vec<Group>,
     /// The followed threads that have unread replies.
     pub unread_threads: Vec<ThreadState>,
@@ -264,6 +267,9 @@ impl State {
             OutboxContent::Change {
                 change: OutboxChange::React { id, emoji, on },
             } => *on && id == message && emoji == ACKNOWLEDGED,
+            OutboxContent::Change {
+                change: OutboxChange::Acknowledge { id, .. },
+            } => id == message,
             _ => false,
         })
     }

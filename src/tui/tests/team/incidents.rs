@@ -148,6 +148,69 @@ fn words_take_a_snoozed_page_for_good() {
 }
 
 #[test]
+fn an_acknowledgement_names_the_snooze_that_the_user_has_seen() {
+    let mut alice = paged();
+    alice.hear(page(json!({"deferred_at": 7})));
+    alice.submit("/ack");
+    assert_eq!(alice.request("acknowledge").unwrap()["deferred_at"], 7);
+}
+
+#[test]
+fn a_waiting_acknowledgement_names_no_later_snooze_and_its_refusal_is_shown() {
+    let ways: [fn(&mut TestClient); 2] = [
+        |alice| alice.submit("/ack"),
+        |alice| {
+            alice.submit("/react ✅");
+            alice.confirm();
+        },
+    ];
+    for acknowledge in ways {
+        let mut alice = paged();
+        alice.offline();
+        acknowledge(&mut alice);
+        alice.online("n1");
+        alice.hear(page(json!({"deferred_at": 7})));
+        alice.refuse("acknowledge", "unavailable", "the disk is full");
+        assert_eq!(alice.request("acknowledge"), None);
+        alice.wait(2);
+        let request = alice.refuse("acknowledge", "forbidden", "ivo has snoozed the page");
+        assert_eq!(request["deferred_at"], 0);
+        alice.sees("ivo has snoozed the page");
+        assert!(alice.state.outbox.entries.is_empty());
+        assert_eq!(alice.sent_writes(), []);
+    }
+}
+
+#[test]
+fn a_waiting_acknowledgement_is_confirmed_when_a_node_has_taken_it() {
+    let mut alice = paged();
+    alice.offline();
+    alice.submit("/ack");
+    alice.online("n1");
+    alice.answer(
+        "acknowledge",
+        page(json!({"state": "acknowledged", "alert": "none"})),
+    );
+    alice.sees("acknowledged: @oncall the shop is down");
+    assert!(alice.state.outbox.entries.is_empty());
+}
+
+#[test]
+fn a_page_that_arrives_during_typing_keeps_paging_while_the_user_reads_far_back() {
+    let mut alice = paged();
+    alice.state.rooms[0].timeline.newer = crate::model::timeline::HistoryEdge::More;
+    alice.type_text("/");
+    alice.hear(other_page());
+    alice.submit("ack all");
+    let acknowledged = page(json!({"state": "acknowledged", "alert": "none"}));
+    assert_eq!(
+        alice.answer("acknowledge", acknowledged)["id"],
+        json!(outage().id)
+    );
+    assert_eq!(alice.request("acknowledge"), None);
+}
+
+#[test]
 fn a_snooze_that_fails_says_so_and_acknowledges_nothing() {
     type Step = fn(&mut TestClient);
     let cases: [(Step, Step, &str); 3] = [

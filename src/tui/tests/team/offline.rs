@@ -337,13 +337,16 @@ fn hear_page(alice: &mut TestClient, state: &str) {
 fn an_open_page_survives_a_start_without_a_server_and_can_be_acknowledged() {
     let mut before = with_copy(None);
     hear_page(&mut before, "open");
-    let mut alice = restarted(&before);
+    let mut alice = restarted(&before).holding(&["acknowledge"]);
     alice.sees("URGENT DiskFull");
     alice.submit("/ack");
     alice.does_not_see("URGENT");
     alice.sees("your acknowledgement is not sent yet");
     alice.online("n1");
-    assert_eq!(json!(alice.sent_writes())[0]["emoji"], "✅");
+    assert_eq!(
+        alice.request("acknowledge").unwrap()["id"],
+        json!(recent().id)
+    );
 }
 
 #[test]

@@ -6,7 +6,8 @@ use crate::model::device_settings::FollowUpKind;
 use crate::model::event::{OutboxChange, OutboxContent};
 
 /// The lines that the user types without a connection, and what the screen then shows.
-const CASES: [(&[&str], &str); 10] = [
+const CASES: [(&[&str], &str); 11] = [
+    (&["/ack"], "your acknowledgement is not sent yet"),
     (&["hello"], "hello … sending"),
     (&["/edit ours"], "ours … changing"),
     (&["/delete"], "mine … deleting"),
@@ -25,7 +26,7 @@ const CASES: [(&[&str], &str); 10] = [
     ),
 ];
 
-const KINDS: usize = 8;
+const KINDS: usize = 9;
 
 /// Numbers the kinds of everything that waits. A new kind does not compile until it has a number, and so a case.
 fn waiting_kinds(alice: &TestClient) -> Vec<usize> {
@@ -41,12 +42,13 @@ fn waiting_kinds(alice: &TestClient) -> Vec<usize> {
                 OutboxChange::Delete { .. } => 2,
                 OutboxChange::React { .. } => 3,
                 OutboxChange::Topic { .. } => 4,
+                OutboxChange::Acknowledge { .. } => 5,
             },
         });
     let follow_ups = alice.state.device.follow_ups.iter();
     let follow_ups = follow_ups.map(|follow_up| match follow_up.kind {
-        FollowUpKind::Urgent => 5,
-        FollowUpKind::Broadcast => 6,
+        FollowUpKind::Urgent => 6,
+        FollowUpKind::Broadcast => 7,
         FollowUpKind::Reminder(_) => KINDS - 1,
     });
     entries.chain(follow_ups).collect()
@@ -67,6 +69,10 @@ fn everything_that_waits_is_shown_as_waiting() {
     let mut kinds = std::collections::BTreeSet::new();
     for (lines, shown) in CASES {
         let mut alice = with_two_messages();
+        let plan = message(2, "bob", "the plan");
+        let page = json!({"room": "lobby", "id": plan.id, "from": "bob", "text": plan.text,
+            "people": [named("alice")], "since": plan.ts, "state": "open", "round": 0});
+        alice.hear(json!({"type": "urgent_messages", "messages": [page]}));
         alice.offline();
         for line in lines {
             alice.submit(line);

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { UrgentMessage } from "../../protocol/generated";
-import { changeDraft } from "../messages/composer";
+import { changeDraft, toggleReaction } from "../messages/composer";
 import { TestClient } from "../testClient";
-import { BOB, MY_UID, newMessageFrame, only } from "../testFrames";
+import { BOB, MY_UID, newMessageFrame, only, wireMessage } from "../testFrames";
 import { acknowledgeUrgent } from "../messages/outbox";
 import { onTabChange } from "../session/tabSync";
 import { toggleIgnore } from "../rooms/muting";
@@ -232,4 +232,28 @@ test("the web app follows the cursor, keeps all unresolved pages, and can resolv
   expect(client.state.attention.urgent.all).toHaveLength(2000);
   client.submitText("/resolve db1999", "n3");
   expect(only("urgent", client.takeSent())).toMatchObject([{ id: "bob.1999", on: false }]);
+});
+
+test("an acknowledgement names the snooze that the user has seen", () => {
+  const client = pagedAbout("ShopDown");
+  client.run(acknowledgeUrgent, { ...URGENT, deferred_at: 7 }, "n1");
+  expect(only("acknowledge", client.takeSent())).toMatchObject([{ deferred_at: 7 }]);
+});
+
+test.each<[string, (client: TestClient) => unknown]>([
+  ["/ack", (client) => client.submitText("/ack", "n1")],
+  ["✅", (client) => client.run(toggleReaction, URGENT.id, "✅", "n1")],
+])("%s without a connection names no later snooze, and its refusal is shown", (_, acknowledge) => {
+  const page = { ...URGENT, may_snooze: true };
+  const client = TestClient.member([wireMessage(1)]);
+  client.receive({ type: "urgent_messages", messages: [page] });
+  client.loseConnection();
+  acknowledge(client);
+  client.node.urgent = [{ ...page, deferred_at: 7 }];
+  const message = "not acknowledged, because bo has snoozed the page meanwhile";
+  client.node.override("acknowledge", () => ({ type: "error", code: "forbidden", message }));
+  const held = client.connect("acknowledge");
+  expect(only("acknowledge", held)).toMatchObject([{ deferred_at: 0 }]);
+  client.answer(only("acknowledge", held));
+  expect([client.outbox(), client.state.toasts.at(-1)?.text]).toEqual([[], message]);
 });

@@ -42,6 +42,14 @@ export function mayTake(page: UrgentMessage): boolean {
   return (page.rings_at === undefined ? page.may_acknowledge : page.may_snooze) === true;
 }
 
+/**
+ * Returns whether the user's ✅ is sent as an acknowledgement. Unlike a reaction, that names the snooze or handover that
+ * the user has seen, passes the room's other waiting changes, and is confirmed by the node.
+ */
+export function takesAcknowledgement(page: UrgentMessage): boolean {
+  return mayTake(page) || (page.may_snooze === true && isUnacknowledged(page));
+}
+
 export function isUnresolved({ state }: UrgentMessage): boolean {
   return state !== "resolved";
 }

@@ -2,7 +2,7 @@
 import { countScalars } from "../../text/countScalars";
 import { linkedMessage } from "../../text/messageLink";
 import { momentText } from "../../text/time";
-import { mayTake } from "../attention/urgent";
+import { takesAcknowledgement } from "../attention/urgent";
 import { ACKNOWLEDGED } from "../model/reactionSigns";
 import {
   composerRoom,
@@ -93,8 +93,8 @@ export const react = onMessage((context, message, nonce, emoji) => {
     return setOverlay(context, { kind: "emoji", message: message.id, query: emoji.replaceAll(":", "") });
   const { state } = context;
   const page = state.attention.urgent.byId(message.id);
-  // Unlike a reaction, an acknowledgement passes the room's other waiting changes, and the node confirms it.
-  if (emoji === ACKNOWLEDGED && page && mayTake(page)) return acknowledgeUrgent(context, page, nonce);
+  if (emoji === ACKNOWLEDGED && page && takesAcknowledgement(page))
+    return acknowledgeUrgent(context, page, nonce);
   const effect = reactionEffect(state, message, emoji);
   toggleReaction(context, message.id, emoji, nonce);
   return effect && infoNote(hasNode(state) ? effect.done : `Waiting for a connection: ${effect.offer}.`);

@@ -4,7 +4,9 @@
  */
 import { ROOMS_STALE_MS, TYPING_EVERY_MS } from "../../protocol/limits";
 import { countScalars } from "../../text/countScalars";
-import { addToOutbox } from "./outbox";
+import { takesAcknowledgement } from "../attention/urgent";
+import { ACKNOWLEDGED } from "../model/reactionSigns";
+import { acknowledgeUrgent, addToOutbox } from "./outbox";
 import { goToNewest } from "./history";
 import { overdueChanges, waitingEntries, withWaiting } from "./waiting";
 import { hasMode, saveDraft, saveMode } from "./drafts";
@@ -216,6 +218,9 @@ export function toggleReaction(context: UpdateContext, id: string, emoji: string
   const message = findShownMessage(state, id);
   if (!room || !message || message.deleted || message.status !== "sent" || !state.me) return;
   const on = !withWaiting(state, message).reactions[emoji]?.includes(state.me.name);
+  const page = state.attention.urgent.byId(id);
+  if (on && emoji === ACKNOWLEDGED && page && takesAcknowledgement(page))
+    return acknowledgeUrgent(context, page, nonce);
   // People click again when the first click seems to have had no effect.
   const isWaiting = waitingEntries(state, id).some(
     ({ body }) => body.kind === "react" && body.emoji === emoji,

@@ -161,7 +161,7 @@ export function onEmojiNamesLoaded(context: UpdateContext, convert: ((text: stri
 
 export function acknowledgeUrgent(
   context: UpdateContext,
-  page: Pick<UrgentMessage, "room" | "id">,
+  page: Pick<UrgentMessage, "room" | "id" | "deferred_at">,
   nonce: string,
 ): void {
   acknowledgeAll(context, [page], nonce);
@@ -169,11 +169,11 @@ export function acknowledgeUrgent(
 
 export function acknowledgeAll(
   context: UpdateContext,
-  pages: Pick<UrgentMessage, "room" | "id">[],
+  pages: Pick<UrgentMessage, "room" | "id" | "deferred_at">[],
   nonce: string,
 ): void {
-  for (const [at, { room, id }] of pages.entries())
-    addToOutbox(context, room, at === 0 ? nonce : `${nonce}-${at}`, { kind: "acknowledge", id });
+  for (const [at, { room, id, deferred_at: deferredAt }] of pages.entries())
+    addToOutbox(context, room, at === 0 ? nonce : `${nonce}-${at}`, { kind: "acknowledge", id, deferredAt });
   if (!hasNode(context.state))
     context.showToast("Your acknowledgement will be sent when the connection is back.");
 }
@@ -188,8 +188,9 @@ function toFrame(entry: OutboxEntry, newestTs: number): ClientFrame {
       return { type: "save", id: body.id, remind_at: body.at };
     case "urgent":
     case "broadcast_reply":
-    case "acknowledge":
       return { type: body.kind, id: body.id };
+    case "acknowledge":
+      return { type: "acknowledge", id: body.id, deferred_at: body.deferredAt ?? 0 };
     case "edit":
       return { type: "edit", ...base, id: body.id, text: body.text };
     case "delete":

@@ -32,7 +32,8 @@ export interface OutboxEntry {
     | { kind: "urgent"; id: string }
     | { kind: "broadcast_reply"; id: string }
     | { kind: "remind"; id: string; at: number }
-    | { kind: "acknowledge"; id: string }
+    /** `deferredAt` is the page's last snooze or handover that the user saw. The node refuses the entry after a later one. */
+    | { kind: "acknowledge"; id: string; deferredAt?: number | undefined }
     /** `original` is the text that the user means to replace. */
     | { kind: "edit"; id: string; text: string; original?: string | undefined }
     | { kind: "delete"; id: string }

@@ -57,9 +57,15 @@ pub(super) fn forms(admin: &Admin<'_>, viewer: &Uid, page: &UrgentState) -> Vec<
 
 pub(crate) async fn acknowledge(attempt: &Attempt<'_>, id: &str) -> Outcome {
     let id = Some(find(attempt.admin, id).await?.page.id);
-    acknowledging::acknowledge(session(attempt)?, request::Acknowledge { id })
-        .await
-        .map_err(refusal)?;
+    acknowledging::acknowledge(
+        session(attempt)?,
+        request::Acknowledge {
+            id,
+            deferred_at: None,
+        },
+    )
+    .await
+    .map_err(refusal)?;
     Ok(report("Acknowledged the page."))
 }
 

@@ -1,8 +1,9 @@
 //! Snoozes a page, or hands it over. One fact does either; [`Wait`](super::wait::Wait) says what follows from it.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
-use chat_protocol::fact::on_call::{Acknowledgement, Deferral};
+use chat_protocol::fact::on_call::Deferral;
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::requests::{ACKNOWLEDGED, Urgency};
 use chat_protocol::time::days;
@@ -16,7 +17,6 @@ use crate::features::paging::Paging;
 use crate::features::paging::requests::messages::react;
 use crate::handler::wait_for_confirmations;
 use crate::shared::own_messages;
-use crate::store::Reader;
 
 /// A longer snooze would outlast the shift of the person for whom it rings.
 const SNOOZE_MAX: Duration = days(7);
@@ -72,18 +72,14 @@ impl Paging<'_> {
         let alone = self.state.changing_pages.lock().await;
         let mut page = self.deferrable(id, by).await?;
         self.check_receiver(&page, to)?;
-        let message = id.clone();
-        let read = move |reader: &Reader| reader.reaction_times(&message, ACKNOWLEDGED);
-        let reactions = shared.store.read(read).await?.into_iter();
-        let people = self.may_acknowledge(&page);
-        let answers = reactions.filter(|(uid, _)| people.contains(uid) || *uid == *ALARMS_APP);
+        let replaced = self.acknowledgements_to_replace(&page).await?;
         let now = shared.now();
         let deferral = Deferral {
             by: by.clone(),
             at: now,
             to: to.clone(),
             until: until.unwrap_or(now),
-            replaced: answers.map(|(by, at)| Acknowledgement { by, at }).collect(),
+            replaced,
         };
         let change = Change::UrgentDeferred {
             id: id.clone(),
@@ -91,8 +87,8 @@ impl Paging<'_> {
         };
         shared.decide(Author::Machine, "", vec![change]).await?;
         drop(alone);
-        for answer in &deferral.replaced {
-            self.remove_acknowledgement(&page, &answer.by).await;
+        for uid in BTreeSet::from_iter(deferral.replaced.iter().map(|answer| &answer.by)) {
+            self.remove_acknowledgement(&page, uid).await;
         }
         wait_for_confirmations(shared).await;
         page.deferrals.push(deferral);

@@ -1,5 +1,6 @@
 //! The state of urgent messages, which follows from their facts, their reactions and the time.
 
+pub(super) mod acknowledgements;
 mod alarms;
 pub(super) mod beginning;
 mod changes;
@@ -16,8 +17,8 @@ pub(super) mod wait;
 use chat_common::lock::lock;
 use chat_markup::{excerpt, headline};
 use chat_protocol::fact::Rank;
-use chat_protocol::fact::on_call::{Acknowledgement, Pause};
-use chat_protocol::requests::{ACKNOWLEDGED, URGENT_ROUNDS, Urgency, UrgentAlert, UrgentMessage};
+use chat_protocol::fact::on_call::Pause;
+use chat_protocol::requests::{URGENT_ROUNDS, Urgency, UrgentAlert, UrgentMessage};
 use chat_protocol::time::DAY;
 use chat_protocol::{RoomKey, Ts, Uid};
 
@@ -25,7 +26,6 @@ pub(crate) use self::responders::{Addressees, Responders};
 use self::wait::{Wait, WaitCause};
 use super::Paging;
 use super::ringing::rhythm::round_at;
-use crate::accounts::ALARMS_APP;
 use crate::accounts::facts::Urgent;
 use crate::features::{mentions, notifications};
 use crate::store::{Reader, StoreError};
@@ -171,24 +171,6 @@ impl Paging<'_> {
         }))
     }
 
-    /// Returns the first stored reaction that answers the page's present wait.
-    pub(in crate::features::paging) fn acknowledgement(
-        &self,
-        reader: &Reader,
-        page: &Urgent,
-        wait: &Wait,
-        may_acknowledge: impl Fn(&Uid) -> bool,
-    ) -> Result<Option<Acknowledgement>, StoreError> {
-        let now = self.shared.now();
-        let reactions = reader.reaction_times(&page.id, ACKNOWLEDGED)?.into_iter();
-        let mut answers = reactions.map(|(by, at)| Acknowledgement { by, at });
-        // The chat's own reaction stands for that of an erased person.
-        Ok(answers.find(|answer| {
-            wait.is_answered_by(answer, now)
-                && (answer.by == *ALARMS_APP || may_acknowledge(&answer.by))
-        }))
-    }
-
     /// Returns `None` if the user may not read the message.
     pub(in crate::features::paging) fn show_urgent(
         &self,
@@ -235,6 +217,7 @@ impl Paging<'_> {
                     .deferral()
                     .filter(|deferral| deferral.is_handover() && urgent_state.state.waits())
                     .map(|handover| self.shared.named_user(&handover.by)),
+                deferred_at: urgent_state.wait.deferral().map(|deferral| deferral.at),
             })
     }
 

@@ -82,7 +82,7 @@ impl Wait {
         }
     }
 
-    /// Returns whether the acknowledgement answers this wait, and not an earlier one.
+    /// Returns whether a plain reaction answers this wait, and not an earlier one. It does not say which wait its sender saw.
     pub(crate) fn is_answered_by(&self, answer: &Acknowledgement, now: Ts) -> bool {
         let counts = |deferral: &Deferral| {
             let is_later = answer.at > deferral.at || is_future(deferral.at, now);

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use chat_common::spawn::SpawnBoxed;
 use chat_protocol::bridge::asks::ButtonAnswer;
+use chat_protocol::fact::on_call::Deferral;
 use chat_protocol::fact::{Author, Change};
 use chat_protocol::paging::AckToken;
 use chat_protocol::time::{DAY, HOUR, MINUTE};
@@ -14,7 +15,7 @@ use chat_protocol::{ErrorCode, Refusal, Uid, counted};
 use futures_util::future::join_all;
 use tokio::time::timeout;
 
-use super::acknowledging::acknowledge_as;
+use super::acknowledging::{acknowledge_as, describe_deferral};
 use crate::accounts::facts::Urgent;
 use crate::features::notifications::BUTTON_SNOOZE_MINUTES;
 use crate::features::paging::pages::UrgentState;
@@ -39,6 +40,8 @@ struct WaitingPages {
     are_checked: bool,
     /// The number of those that this node cannot judge yet.
     unknown: usize,
+    /// A snooze or a handover that keeps a page out of `pages`, because the person may not know of it.
+    unseen: Option<Deferral>,
 }
 
 /// Pressing a button again succeeds too, and changes nothing.
@@ -105,8 +108,9 @@ fn check_token(shared: &Shared, text: &str) -> Result<AckToken, Refusal> {
 /// Returns how many pages were still waiting. If the disk cannot be read, the repeats stop all the same.
 async fn acknowledge_pages(shared: &Arc<Shared>, token: &AckToken) -> Result<usize, Refusal> {
     let waiting = waiting_pages(shared, token, is_unacknowledged).await;
-    acknowledge_as(shared, &token.uid, &waiting.pages).await?;
+    acknowledge_as(shared, &token.uid, &waiting.pages, None).await?;
     check_all_known(shared, token, waiting.unknown)?;
+    check_all_seen(shared, &waiting)?;
     Ok(waiting.pages.len())
 }
 
@@ -142,6 +146,7 @@ async fn snooze_pages(shared: Arc<Shared>, token: AckToken) -> Result<usize, Ref
         return Err(refusal);
     }
     check_all_known(&shared, &token, waiting.unknown)?;
+    check_all_seen(&shared, &waiting)?;
     Ok(count)
 }
 
@@ -189,12 +194,41 @@ async fn waiting_pages(
             .may_acknowledge
             .contains(&token.uid)
     };
-    let (own, not_yet_own): (Vec<_>, Vec<_>) = pages.into_iter().partition(may_acknowledge);
+    let (mut own, not_yet_own): (Vec<_>, Vec<_>) = pages.into_iter().partition(may_acknowledge);
+    let outdated = own.extract_if(.., |page| is_outdated(shared, page, &token.uid));
+    let unseen = Vec::from_iter(outdated)
+        .pop()
+        .and_then(|mut page| page.deferrals.pop());
     WaitingPages {
         pages: own,
         are_checked,
         unknown: unknown + not_yet_own.len(),
+        unseen,
     }
+}
+
+/// Returns whether the person's notifications are all older than somebody else's snooze or handover. If the page rings
+/// for them again, an old notification means the same as the newest one.
+fn is_outdated(shared: &Shared, page: &Urgent, uid: &Uid) -> bool {
+    let is_by_other = page.deferrals.last().is_some_and(|last| last.by != *uid);
+    is_by_other && !shared.paging().responders(page).pages(uid)
+}
+
+/// A phone shows the answer only if it is an error.
+fn check_all_seen(shared: &Shared, waiting: &WaitingPages) -> Result<(), Refusal> {
+    let Some(unseen) = &waiting.unseen else {
+        return Ok(());
+    };
+    let reason = describe_deferral(shared, unseen);
+    let outcome = if waiting.pages.is_empty() {
+        "nothing has changed"
+    } else {
+        "only the other pages have changed"
+    };
+    let message = format!(
+        "{reason} since this notification, so {outcome}: to take it, acknowledge it in the chat"
+    );
+    Err(Refusal::new(ErrorCode::Forbidden, message))
 }
 
 fn check_all_known(shared: &Shared, token: &AckToken, unknown: usize) -> Result<(), Refusal> {

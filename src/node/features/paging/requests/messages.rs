@@ -3,7 +3,9 @@
 
 use chat_protocol::fact::Rank;
 use chat_protocol::requests::URGENT_SIGN;
-use chat_protocol::{Body, ErrorCode, MessageId, Refusal, RoomKey, Uid, UserName, answer, request};
+use chat_protocol::{
+    Body, ErrorCode, MessageId, Nonce, Refusal, RoomKey, Uid, UserName, answer, request,
+};
 
 use super::listing::answer;
 use crate::features::mentions;
@@ -140,12 +142,29 @@ pub(in crate::features::paging) async fn react(
 ) -> Result<(), Refusal> {
     let id = id.clone();
     let emoji = emoji.to_owned();
+    store_event(
+        shared,
+        uid,
+        room,
+        new_nonce(),
+        Body::React { id, emoji, on },
+    )
+    .await
+}
+
+pub(super) async fn store_event(
+    shared: &Shared,
+    uid: &Uid,
+    room: &RoomKey,
+    nonce: Nonce,
+    body: Body,
+) -> Result<(), Refusal> {
     let event = NewEvent {
         room: room.clone(),
         name: UserName::parse(&shared.named_user(uid).name)?,
         uid: uid.clone(),
-        nonce: new_nonce(),
-        body: Body::React { id, emoji, on },
+        nonce,
+        body,
         after: None,
     };
     let receipt = shared.store.reserve().await?.submit(event).await?;
