@@ -34,7 +34,7 @@ impl Admin<'_> {
             .shared
             .paging()
             .roster(typed.trim().trim_start_matches('@'));
-        if self.is_external() && !self.takes_part(roster.schedule()) {
+        if !self.may_see(&roster) {
             return Err(invalid(format!("you are in no rotation {typed}")));
         }
         let name = find_group(self, typed)?.name;
@@ -52,6 +52,32 @@ impl Admin<'_> {
             roster,
             rotation,
         })
+    }
+
+    /// Returns all groups that [`Admin::find_rotating`] finds.
+    pub(crate) fn all_rotating(&self) -> Vec<Rotating> {
+        let names = self.shared.accounts.read(|accounts| {
+            let names = accounts.groups.all().map(|(name, _)| name);
+            Vec::from_iter(
+                names
+                    .filter(|name| accounts.groups.rotates(name))
+                    .map(str::to_owned),
+            )
+        });
+        let all = names.into_iter().filter_map(|name| {
+            let roster = self.shared.paging().roster(&name);
+            let rotation = roster.schedule().rotation()?.clone();
+            self.may_see(&roster).then_some(Rotating {
+                name,
+                roster,
+                rotation,
+            })
+        });
+        all.collect()
+    }
+
+    fn may_see(&self, roster: &Roster) -> bool {
+        !self.is_external() || self.takes_part(roster.schedule())
     }
 
     pub(crate) fn may_cover(&self, group: &Rotating) -> bool {

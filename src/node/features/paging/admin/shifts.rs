@@ -1,5 +1,7 @@
 //! The list of who is on call, now and next. The list, its form and that form's confirmation are in the viewer's zone.
 
+use std::collections::HashSet;
+
 use chat_protocol::admin::FieldKind::{DateTime, OneOf, Person};
 use chat_protocol::admin::{Action, Cell, Form, Row, RowDetails, Table};
 use chat_protocol::time::DAY;
@@ -8,7 +10,6 @@ use chat_protocol::{Refusal, Ts, Uid};
 
 use super::fields::{Rotating, parse_moment, parse_zone};
 use super::pausing;
-use crate::features::groups;
 use crate::features::paging::calendar;
 use crate::features::paging::on_call::{Basis, Duty, NEVER, Reach};
 use crate::handler::admin::{Admin, Query, invalid};
@@ -32,12 +33,7 @@ pub(crate) fn list(admin: &Admin<'_>, mut query: Query) -> Result<Table, Refusal
     let mut table = Table::new(COLUMNS);
     let mut rows = Vec::new();
     let now = admin.shared.now();
-    let all = Vec::from_iter(
-        groups::groups_frame(admin.shared)
-            .groups
-            .iter()
-            .filter_map(|group| admin.find_rotating(&group.name).ok()),
-    );
+    let all = admin.all_rotating();
     table.filters = vec![
         OneOf
             .field("group", "Group")
@@ -97,15 +93,19 @@ fn listed_duties(group: &Rotating, from: Ts) -> Vec<Duty> {
     let mut duties = Vec::from_iter(next.map(|(_, duty)| duty));
     let end = duties.last().map_or(NEVER, |duty| duty.until);
     for (number, cover) in group.schedule().covers_after(end) {
-        let during = group.roster.duties(cover.from.max(end));
-        let mut during = during.take_while(|duty| duty.from < cover.until);
-        duties.extend(during.find(|duty| is_of_cover(group, duty, number)));
+        let time = cover.from.max(end)..cover.until;
+        let mut during = group.roster.duties_during(&time);
+        duties.extend(during.find(|duty| cover_number(group, duty) == Some(number)));
     }
     duties
 }
 
-fn is_of_cover(group: &Rotating, duty: &Duty, number: usize) -> bool {
-    duty.group == group.roster.group() && duty.basis == Basis::Cover(number)
+/// Returns `None` unless the duty is a cover of the group itself.
+fn cover_number(group: &Rotating, duty: &Duty) -> Option<usize> {
+    match duty.basis {
+        Basis::Cover(number) if duty.group == group.roster.group() => Some(number),
+        _ => None,
+    }
 }
 
 fn unlisted_covers(
@@ -114,10 +114,12 @@ fn unlisted_covers(
     duties: &[Duty],
     from: Ts,
 ) -> Option<String> {
+    let listed =
+        HashSet::<_>::from_iter(duties.iter().filter_map(|duty| cover_number(group, duty)));
     let unlisted = group
         .schedule()
         .covers_after(from)
-        .filter(|(number, _)| !duties.iter().any(|duty| is_of_cover(group, duty, *number)));
+        .filter(|(number, _)| !listed.contains(number));
     let unlisted = Vec::from_iter(unlisted.map(|(number, cover)| {
         format!(
             "cover {number} ({} from {})",

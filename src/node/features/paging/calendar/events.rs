@@ -41,10 +41,13 @@ pub(super) fn events_of(shared: &Arc<Shared>, uid: &Uid) -> Vec<Event> {
     for group in groups {
         let roster = shared.paging().roster(&group);
         let duties = duties_of(&roster, uid, &shown);
+        if duties.is_empty() {
+            continue;
+        }
         let groups = roster.groups_since(Ts(0)).into_iter();
         let labels =
             BTreeMap::from_iter(groups.map(|name| (name, owner.group_label(&roster, name))));
-        let changed_at = roster.changed_at().into_iter().rfind(|at| *at <= now);
+        let changed_at = roster.changes().into_keys().rfind(|at| *at <= now);
         events.extend(duties.iter().map(|duty| Event {
             id: event_id(uid, &roster, duty),
             changed_at: changed_at.unwrap_or_default(),
@@ -67,9 +70,10 @@ fn duties_of(roster: &Roster, uid: &Uid, time: &Range<Ts>) -> Vec<Duty> {
     }
     // Before and after its rotation, a group's members have no shifts.
     let is_shift = |duty: &Duty| duty.basis != Basis::Members || duty.group != roster.group();
-    let mut duties = roster.duties_during(time);
-    duties.retain(|duty| duty.people.contains(uid) && is_shift(duty));
+    let duties = roster.duties_during(time);
     duties
+        .filter(|duty| duty.people.contains(uid) && is_shift(duty))
+        .collect()
 }
 
 /// A shift keeps its id while it keeps its start. Calendar programs remove the events whose ids are gone.

@@ -19,9 +19,13 @@ pub(crate) struct MovedShifts {
     pub lost: Vec<Range<Ts>>,
 }
 
-/// Leaves out the people for whom nothing changes from `at` on.
-pub(crate) fn moved_shifts(before: &Roster, after: &Roster, at: Ts) -> BTreeMap<Uid, MovedShifts> {
-    let compared = compared_times(before, after, at);
+/// Leaves out the people for whom nothing changes in the `affected` time.
+pub(crate) fn moved_shifts(
+    before: &Roster,
+    after: &Roster,
+    affected: &Range<Ts>,
+) -> BTreeMap<Uid, MovedShifts> {
+    let compared = compared_times(before, after, affected);
     // A group without a rotation has no shifts, but the members that a rotation leaves behind get all pages.
     let counts_members =
         before.schedule().rotation().is_some() && after.schedule().rotation().is_none();
@@ -39,7 +43,8 @@ pub(crate) fn moved_shifts(before: &Roster, after: &Roster, at: Ts) -> BTreeMap<
     moved.collect()
 }
 
-fn compared_times(before: &Roster, after: &Roster, at: Ts) -> Vec<Range<Ts>> {
+fn compared_times(before: &Roster, after: &Roster, affected: &Range<Ts>) -> Vec<Range<Ts>> {
+    let at = affected.start;
     let year_from = |start: Ts| start..start + YEAR;
     let mut times = vec![year_from(at)];
     for schedule in before.schedules.values().chain(after.schedules.values()) {
@@ -48,6 +53,10 @@ fn compared_times(before: &Roster, after: &Roster, at: Ts) -> Vec<Range<Ts>> {
         let planned = schedule.rotation().filter(|rotation| rotation.start > at);
         times.extend(planned.map(|rotation| year_from(rotation.start)));
     }
+    for time in &mut times {
+        time.end = time.end.min(affected.end);
+    }
+    times.retain(|time| !time.is_empty());
     merged(times)
 }
 
@@ -58,8 +67,7 @@ fn times_on_call(
 ) -> BTreeMap<Uid, Vec<Range<Ts>>> {
     let mut all = BTreeMap::<Uid, Vec<Range<Ts>>>::new();
     for range in compared {
-        let duties = roster.duties(range.start);
-        for duty in duties.take_while(|duty| duty.from < range.end) {
+        for duty in roster.duties_during(range) {
             if duty.basis == Basis::Members && duty.group == roster.group && !counts_members {
                 continue;
             }
@@ -86,12 +94,13 @@ fn merged(mut times: Vec<Range<Ts>>) -> Vec<Range<Ts>> {
     merged
 }
 
+/// Both lists are [`merged`].
 fn without(times: &[Range<Ts>], removed: &[Range<Ts>]) -> Vec<Range<Ts>> {
     let mut rest = Vec::new();
     for time in times {
         let mut start = time.start;
-        let overlaps = |gap: &&Range<Ts>| gap.start < time.end && time.start < gap.end;
-        for gap in removed.iter().filter(overlaps) {
+        let later = &removed[removed.partition_point(|gap| gap.end <= time.start)..];
+        for gap in later.iter().take_while(|gap| gap.start < time.end) {
             rest.push(start..gap.start);
             start = gap.end;
         }

@@ -79,26 +79,9 @@ pub(crate) fn to_text(windows: &[Window]) -> String {
     Vec::from_iter(texts).join(", ")
 }
 
-pub(super) fn contains(windows: &[Window], zone: &TimeZone, time: Ts) -> bool {
-    let mut near = on_days(windows, zone, time, -2..2);
-    near.any(|range| range.contains(&time))
-}
-
-/// Returns the windows near `time`, among them the last start or end before it, and the next.
-pub(super) fn around(windows: &[Window], zone: &TimeZone, time: Ts) -> Vec<Range<Ts>> {
-    let near = Vec::from_iter(on_days(windows, zone, time, -2..2));
-    let has_both_sides =
-        near.iter().any(|range| range.start <= time) && near.iter().any(|range| range.end > time);
-    if has_both_sides {
-        near
-    } else {
-        on_days(windows, zone, time, -8..9).collect()
-    }
-}
-
-/// `days` count from the day of `time`. As for handovers, a time that daylight saving skips moves forward by the gap, and
-/// a repeated time counts the first time.
-fn on_days(
+/// Returns the windows that begin on these days, which count from the day of `time`. As for handovers, a time that daylight
+/// saving skips moves forward by the gap, and a repeated time counts the first time.
+pub(super) fn on_days(
     windows: &[Window],
     zone: &TimeZone,
     time: Ts,

@@ -9,17 +9,13 @@ use std::time::Duration;
 
 use chat_markup::fold_name;
 use chat_protocol::fact::on_call::{Rotation, ScheduleEdit};
-use chat_protocol::time::days;
 use chat_protocol::{Ts, Uid};
 
-use super::{Basis, NEVER, Schedule, unchanged_since, unchanged_until};
+use super::{Basis, Excerpt, NEVER, Schedule, spanning, unchanged_since, unchanged_until};
 use crate::accounts::facts::Accounts;
 
 /// Wrong clocks and old zone data move a node's handovers by less than this.
 const DISAGREEMENT_MAX: Duration = Duration::from_secs(2 * 3600);
-
-/// The length of the excerpts in [`Roster::duties_during`].
-const EXCERPT: Duration = days(7);
 
 /// All names of groups in it are folded.
 #[derive(Clone)]
@@ -53,20 +49,19 @@ struct Holders<'a> {
 
 impl Roster {
     pub(crate) fn from_facts(accounts: &Accounts, group: &str, now: Ts) -> Roster {
-        Roster::as_of(accounts, group, now, NEVER)
+        Roster::excerpt(accounts, group, now, &Excerpt::WHOLE)
     }
 
-    /// Returns the roster without the changes and bans that came after `as_of`.
-    pub(crate) fn as_of(accounts: &Accounts, group: &str, now: Ts, as_of: Ts) -> Roster {
+    pub(crate) fn excerpt(accounts: &Accounts, group: &str, now: Ts, excerpt: &Excerpt) -> Roster {
         Roster::new(group, |name| {
-            Schedule::from_facts(accounts, name, now, as_of)
+            Schedule::from_facts(accounts, name, now, excerpt)
         })
     }
 
     /// Returns the roster as it will be after a change.
     pub(crate) fn edited(accounts: &Accounts, group: &str, now: Ts, edit: &ScheduleEdit) -> Roster {
         Roster::new(group, |name| {
-            let mut schedule = Schedule::from_facts(accounts, name, now, NEVER);
+            let mut schedule = Schedule::from_facts(accounts, name, now, &Excerpt::WHOLE);
             if name == fold_name(group) {
                 schedule.apply(now, edit.clone());
             }
@@ -122,10 +117,15 @@ impl Roster {
         groups
     }
 
-    /// Returns the times of all changes that can have moved a shift, the oldest first.
-    pub(crate) fn changed_at(&self) -> Vec<Ts> {
-        let all = self.schedules.values().flat_map(Schedule::changed_at);
-        Vec::from_iter(BTreeSet::from_iter(all.copied()))
+    /// Returns the time of each change that can have moved a shift, with the time in which those shifts are.
+    pub(crate) fn changes(&self) -> BTreeMap<Ts, Range<Ts>> {
+        let mut all = BTreeMap::new();
+        for change in self.schedules.values().flat_map(Schedule::changes) {
+            all.entry(change.at)
+                .and_modify(|affected| *affected = spanning(affected, &change.affected))
+                .or_insert_with(|| change.affected.clone());
+        }
+        all
     }
 
     pub(crate) fn is_banned(&self, uid: &Uid, time: Ts) -> bool {
@@ -147,25 +147,11 @@ impl Roster {
         })
     }
 
-    /// Returns the [`Roster::duties`] that overlap this time. Each step of those looks at all covers. Here only one duty
-    /// in each excerpt does, and the others look at the covers of their excerpt.
-    pub(crate) fn duties_during(&self, time: &Range<Ts>) -> Vec<Duty> {
-        let first = self.on_call(time.start);
-        let mut from = first.until;
-        let mut duties = vec![first];
-        while from < time.end {
-            let near = from..time.end.min(from + EXCERPT);
-            let excerpt = Roster::new(&self.group, |name| self.schedule_of(name).excerpt(&near));
-            while from < near.end {
-                let mut duty = excerpt.duty_from(from);
-                if duty.until >= near.end {
-                    duty = self.duty_from(from);
-                }
-                from = duty.until;
-                duties.push(duty);
-            }
-        }
-        duties
+    /// Returns the [`Roster::duties`] that overlap this time.
+    pub(crate) fn duties_during(&self, time: &Range<Ts>) -> impl Iterator<Item = Duty> {
+        let end = time.end;
+        self.duties(time.start)
+            .take_while(move |duty| duty.from < end)
     }
 
     /// Returns whether any of the groups may put the person on call from this time on.

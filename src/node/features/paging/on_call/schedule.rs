@@ -2,15 +2,16 @@
 
 use std::collections::BTreeMap;
 use std::ops::Range;
+use std::sync::Arc;
 
-use chat_protocol::fact::on_call::{Rotation, ScheduleEdit, WorkingHours};
+use chat_protocol::fact::on_call::{Rotation, ScheduleChange, ScheduleEdit};
 use chat_protocol::zones::find_zone;
 use chat_protocol::{Ts, Uid};
-use jiff::Span;
-use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 
-use super::{NEVER, format_time, hours, unchanged_since, unchanged_until};
+use super::covers::{Cover, Covers};
+use super::recurrence::{Period, Recurrence, period};
+use super::{NEVER, format_time, spanning, unchanged_since, unchanged_until};
 use crate::accounts::facts::Accounts;
 
 /// A group without a rotation is known with so many of its last sets of members, for the pages that are still open.
@@ -19,25 +20,29 @@ const VERSIONS_MAX: usize = 8;
 #[derive(Clone, Default)]
 pub(crate) struct Schedule {
     /// The rotation from each time on, the oldest first.
-    rotations: Vec<(Ts, Option<Rotation>)>,
-    /// The oldest first.
-    covers: Vec<Cover>,
+    rotations: Vec<(Ts, Option<Arc<Recurrence>>)>,
+    covers: Covers,
     /// The times in which people were banned. Somebody whose sign-on has expired counts as banned.
     pub(super) bans: BTreeMap<Uid, Vec<Range<Ts>>>,
     /// The members from each time on, if the group has no rotation.
     pub(super) members: Vec<(Ts, Vec<Uid>)>,
-    /// The time of each change of the schedule, of those members and of those bans.
-    changed_at: Vec<Ts>,
+    /// The changes of the schedule, of those members and of those bans.
+    changes: Vec<Change>,
 }
 
 #[derive(Clone)]
-pub(crate) struct Cover {
-    /// Its place among all covers of the group, from 1.
-    number: usize,
-    pub uid: Uid,
-    pub created: Ts,
-    pub from: Ts,
-    pub until: Ts,
+pub(super) struct Change {
+    pub at: Ts,
+    /// It moves no shift outside this time.
+    pub affected: Range<Ts>,
+}
+
+/// The part of the facts from which a schedule is built.
+pub(crate) struct Excerpt {
+    /// The schedule lacks what has happened after this time.
+    pub as_of: Ts,
+    /// The schedule names the right people only during this time and at its edges, because it lacks all other covers.
+    pub during: Range<Ts>,
 }
 
 /// The reason for which people are on call.
@@ -53,23 +58,44 @@ pub(crate) enum Basis {
     UnknownZone,
 }
 
-/// The time between two handovers of a rotation.
-#[derive(Clone, Copy)]
-pub(crate) struct Period {
-    pub number: usize,
-    /// The wall-clock time of its start, also if daylight saving skips that.
-    pub local_start: DateTime,
-    pub from: Ts,
-    pub until: Ts,
+impl Change {
+    fn lasting(at: Ts) -> Change {
+        Change {
+            at,
+            affected: at..NEVER,
+        }
+    }
+}
+
+impl Excerpt {
+    pub(super) const WHOLE: Excerpt = Excerpt {
+        as_of: NEVER,
+        during: Ts(i64::MIN)..NEVER,
+    };
+
+    fn has(&self, change: &ScheduleChange) -> bool {
+        let is_near = match change.edit {
+            ScheduleEdit::Cover { from, until, .. } => {
+                from <= self.during.end && self.during.start <= until
+            }
+            _ => true,
+        };
+        is_near && change.at <= self.as_of
+    }
 }
 
 impl Schedule {
-    /// It leaves out what has happened after `as_of`. A ban or a set of members that a wrong clock has dated after `now`
-    /// counts already.
-    pub(super) fn from_facts(accounts: &Accounts, group: &str, now: Ts, as_of: Ts) -> Schedule {
+    /// A ban or a set of members that a wrong clock has dated after `now` counts already.
+    pub(super) fn from_facts(
+        accounts: &Accounts,
+        group: &str,
+        now: Ts,
+        excerpt: &Excerpt,
+    ) -> Schedule {
+        let as_of = excerpt.as_of;
         let mut schedule = Schedule::default();
         let changes = accounts.groups.schedule(group).iter();
-        for change in changes.filter(|change| change.at <= as_of) {
+        for change in changes.filter(|change| excerpt.has(change)) {
             schedule.apply(change.at, change.edit.clone());
         }
         if schedule.rotation().is_none() {
@@ -77,14 +103,15 @@ impl Schedule {
             let known = &versions[..versions.partition_point(|(since, _)| *since <= as_of)];
             for (since, members) in &known[known.len().saturating_sub(VERSIONS_MAX)..] {
                 schedule.members.push((now.min(*since), members.clone()));
-                schedule.changed_at.push(*since);
+                schedule.changes.push(Change::lasting(*since));
             }
         }
         for uid in Vec::from_iter(schedule.everybody_since(Ts(0)).cloned()) {
             if !schedule.bans.contains_key(&uid) {
                 let bans = bans_of(accounts, &uid, now, as_of);
                 let ends = bans.iter().flat_map(|ban| [ban.start, ban.end]);
-                schedule.changed_at.extend(ends.filter(|end| *end < NEVER));
+                let ends = ends.filter(|end| *end < NEVER);
+                schedule.changes.extend(ends.map(Change::lasting));
                 schedule.bans.insert(uid, bans);
             }
         }
@@ -93,32 +120,32 @@ impl Schedule {
 
     /// No change rewrites the past.
     pub(crate) fn apply(&mut self, at: Ts, edit: ScheduleEdit) {
-        self.changed_at.push(at);
+        let affected = self.affected_by(at, &edit);
+        self.changes.push(Change { at, affected });
         if matches!(edit, ScheduleEdit::Rotate(_) | ScheduleEdit::Stop) {
             self.rotations.retain(|(since, _)| *since <= at);
         }
         match edit {
-            ScheduleEdit::Rotate(new) if self.rotations.is_empty() => {
-                self.rotations.push((new.start, Some(new)))
+            ScheduleEdit::Rotate(new) => {
+                let since = if self.rotations.is_empty() {
+                    new.start
+                } else {
+                    new.start.max(at)
+                };
+                let recurrence = Arc::new(Recurrence::new(new));
+                self.rotations.push((since, Some(recurrence)));
             }
-            ScheduleEdit::Rotate(new) => self.rotations.push((new.start.max(at), Some(new))),
             ScheduleEdit::Stop => {
                 self.rotations.push((at, None));
-                self.end_covers(at, |_| true);
+                self.covers.end(at, |_| true);
             }
             ScheduleEdit::Cover { uid, from, until } => {
                 // The other side of a partition may have stopped the rotation.
                 let until = if self.rotation().is_some() { until } else { at };
-                self.covers.push(Cover {
-                    number: self.next_cover_number(),
-                    uid,
-                    created: at,
-                    from: from.max(at),
-                    until,
-                });
+                self.covers.add(uid, at, from.max(at)..until);
             }
             ScheduleEdit::Uncover { created, .. } => {
-                self.end_covers(at, |cover| cover.created == created)
+                self.covers.end(at, |cover| cover.created == created);
             }
         }
     }
@@ -129,11 +156,7 @@ impl Schedule {
     }
 
     pub(crate) fn rotation_at(&self, time: Ts) -> Option<&Rotation> {
-        self.rotations
-            .iter()
-            .rfind(|(since, _)| *since <= time)?
-            .1
-            .as_ref()
+        self.recurrence_at(time).map(Recurrence::rotation)
     }
 
     /// Returns the rotation at this time, and those that follow it.
@@ -141,7 +164,8 @@ impl Schedule {
         let first = self.rotations.iter().rposition(|(since, _)| *since <= time);
         self.rotations[first.unwrap_or(0)..]
             .iter()
-            .filter_map(|(_, rotation)| rotation.as_ref())
+            .filter_map(|(_, recurrence)| recurrence.as_deref())
+            .map(Recurrence::rotation)
     }
 
     /// Returns false for a group that was deleted, or that this node has not heard of.
@@ -149,8 +173,8 @@ impl Schedule {
         self.rotation().is_some() || !self.members_at(NEVER).is_empty()
     }
 
-    pub(crate) fn changed_at(&self) -> &[Ts] {
-        &self.changed_at
+    pub(super) fn changes(&self) -> &[Change] {
+        &self.changes
     }
 
     /// Returns `None` if the group does not rotate, or if this machine does not know the zone.
@@ -169,18 +193,6 @@ impl Schedule {
         covers
             .filter(move |cover| cover.until > time.max(cover.from))
             .map(|cover| (cover.number, cover))
-    }
-
-    /// Returns a copy that names the right people only during this time, because it lacks all other covers.
-    pub(super) fn excerpt(&self, time: &Range<Ts>) -> Schedule {
-        let overlaps = |cover: &&Cover| cover.from < time.end && time.start < cover.until;
-        Schedule {
-            rotations: self.rotations.clone(),
-            covers: self.covers.iter().filter(overlaps).cloned().collect(),
-            bans: self.bans.clone(),
-            members: self.members.clone(),
-            changed_at: Vec::new(),
-        }
     }
 
     /// Returns the people whose covers were not over at this time, even if those were removed before they began.
@@ -210,7 +222,7 @@ impl Schedule {
     }
 
     pub(crate) fn next_cover_number(&self) -> usize {
-        self.covers.len() + 1
+        self.covers.next_number()
     }
 
     /// Returns the rotation's people who are not banned, beginning with the scheduled person. It ignores covers.
@@ -219,7 +231,7 @@ impl Schedule {
             return Vec::new();
         };
         let count = rotation.people.len();
-        let number = period(rotation, time).map_or(0, |period| period.number);
+        let number = self.period_at(time).map_or(0, |period| period.number);
         let order =
             (0..count).map(|place| &rotation.people[(rotation.first + number + place) % count]);
         order.filter(|uid| !self.is_banned(uid, time)).collect()
@@ -253,9 +265,9 @@ impl Schedule {
     /// Returns the group's own people who are on call, whatever the working hours are. It is empty if all are banned.
     pub(super) fn holders(&self, time: Ts) -> (Vec<&Uid>, Basis) {
         let rotates = self.rotation_at(time).is_some();
-        match (self.covers_at(time).last(), self.period_at(time)) {
+        match (self.covers_at(time).pop(), self.period_at(time)) {
             (_, None) if rotates => (self.order_at(time), Basis::UnknownZone),
-            (Some((number, cover)), _) => (vec![&cover.uid], Basis::Cover(number)),
+            (Some(cover), _) => (vec![&cover.uid], Basis::Cover(cover.number)),
             (None, Some(period)) => {
                 let first = self.order_at(time).into_iter().take(1);
                 (first.collect(), Basis::List(period.from))
@@ -270,7 +282,7 @@ impl Schedule {
 
     /// Returns the people who would be on call, if nobody covered for them.
     pub(super) fn covered_at(&self, time: Ts) -> Vec<&Uid> {
-        let covering = self.covers_at(time).map(|(_, cover)| &cover.uid);
+        let covering = self.covers_at(time).into_iter().map(|cover| &cover.uid);
         let scheduled = self.order_at(time).into_iter().take(1);
         let mut layers = Vec::from_iter(scheduled.chain(covering));
         layers.pop();
@@ -279,30 +291,29 @@ impl Schedule {
 
     /// Returns the group that is on call in place of this one: outside the working hours, or if all own people are banned.
     pub(super) fn stand_in_at(&self, time: Ts) -> Option<&str> {
-        let (hours, zone) = self.hours_at(time)?;
-        let is_own_time = hours::contains(&hours.windows, &zone, time);
+        let recurrence = self.recurrence_at(time)?;
+        let hours = recurrence.rotation().hours.as_ref()?;
+        let is_own_time = recurrence.is_working_time(time)?;
         (!is_own_time || self.holders(time).0.is_empty()).then_some(&hours.otherwise)
     }
 
     pub(crate) fn period_at(&self, time: Ts) -> Option<Period> {
-        period(self.rotation_at(time)?, time)
+        self.recurrence_at(time)?.period_at(time)
     }
 
-    /// Returns the times at which the people may change. Of those that recur, it has the ones around `time`.
+    /// Returns times at which the people may change, among them the nearest on each side of `time`.
     pub(super) fn boundaries(&self, time: Ts) -> Vec<Ts> {
-        let covers = self.covers.iter().map(|cover| cover.from..cover.until);
-        let period = self.period_at(time).map(|period| period.from..period.until);
-        let hours = self.hours_at(time).into_iter();
-        let ranges = covers
-            .chain(period)
-            .chain(hours.flat_map(|(hours, zone)| hours::around(&hours.windows, &zone, time)))
-            .chain(self.bans.values().flatten().cloned());
-        ranges
-            .flat_map(|range| [range.start, range.end])
-            .chain(self.rotations.iter().map(|(since, _)| *since))
-            .chain(self.members.iter().map(|(since, _)| *since))
-            .filter(|boundary| *boundary < NEVER)
-            .collect()
+        let recurrence = self.recurrence_at(time);
+        let mut boundaries =
+            recurrence.map_or_else(Vec::new, |recurrence| recurrence.boundaries(time));
+        boundaries.extend(self.covers.boundaries(time));
+        for ban in self.bans.values().flatten() {
+            boundaries.extend([ban.start, ban.end]);
+        }
+        boundaries.extend(self.rotations.iter().map(|(since, _)| *since));
+        boundaries.extend(self.members.iter().map(|(since, _)| *since));
+        boundaries.retain(|boundary| *boundary < NEVER);
+        boundaries
     }
 
     pub(crate) fn is_banned(&self, uid: &Uid, time: Ts) -> bool {
@@ -310,15 +321,16 @@ impl Schedule {
         bans.any(|ban| ban.contains(&time))
     }
 
-    fn hours_at(&self, time: Ts) -> Option<(&WorkingHours, TimeZone)> {
-        let rotation = self.rotation_at(time)?;
-        Some((rotation.hours.as_ref()?, find_zone(&rotation.zone)?))
+    fn recurrence_at(&self, time: Ts) -> Option<&Recurrence> {
+        let (_, recurrence) = self.rotations.iter().rfind(|(since, _)| *since <= time)?;
+        recurrence.as_deref()
     }
 
-    /// Returns the covers that are in force, with their numbers. The last one wins.
-    fn covers_at(&self, time: Ts) -> impl Iterator<Item = (usize, &Cover)> {
-        self.covers_after(time)
-            .filter(move |(_, cover)| cover.from <= time && !self.is_banned(&cover.uid, time))
+    /// Returns the covers that are in force. The last one wins.
+    fn covers_at(&self, time: Ts) -> Vec<&Cover> {
+        let mut covers = self.covers.at(time);
+        covers.retain(|cover| !self.is_banned(&cover.uid, time));
+        covers
     }
 
     /// Returns the members at a time without a rotation.
@@ -332,10 +344,20 @@ impl Schedule {
             .map_or(&[], |(_, members)| members)
     }
 
-    fn end_covers(&mut self, at: Ts, is_meant: impl Fn(&Cover) -> bool) {
-        for cover in self.covers.iter_mut().filter(|cover| is_meant(cover)) {
-            cover.until = cover.until.min(at);
-        }
+    /// Returns the time in which an edit can move shifts.
+    fn affected_by(&self, at: Ts, edit: &ScheduleEdit) -> Range<Ts> {
+        let time = match edit {
+            ScheduleEdit::Rotate(_) | ScheduleEdit::Stop => at..NEVER,
+            ScheduleEdit::Cover { from, until, .. } => *from..*until,
+            ScheduleEdit::Uncover { created, .. } => {
+                let removed = self.covers.iter().filter(|cover| cover.created == *created);
+                let times = removed.map(Cover::planned_time);
+                times
+                    .reduce(|one, other| spanning(&one, &other))
+                    .unwrap_or(at..at)
+            }
+        };
+        time.start.max(at)..time.end
     }
 }
 
@@ -360,31 +382,6 @@ fn bans_of(accounts: &Accounts, uid: &Uid, now: Ts, as_of: Ts) -> Vec<Range<Ts>>
         ban.end = NEVER;
     }
     bans
-}
-
-/// Returns `None` if this machine does not know the zone. Each handover counts from the first one, so that a time which
-/// daylight saving has moved does not move the later ones.
-fn period(rotation: &Rotation, time: Ts) -> Option<Period> {
-    let zone = find_zone(&rotation.zone)?;
-    let first = rotation.from.parse::<DateTime>().ok()?;
-    let days = i64::from(rotation.days.max(1));
-    let local = |number: i64| {
-        first
-            .checked_add(Span::new().try_days(number * days).ok()?)
-            .ok()
-    };
-    let start = |number| Some(Ts(zone.to_timestamp(local(number)?).ok()?.as_microsecond()));
-    // Where clocks go back over midnight, the date alone can be a period short.
-    let latest = i64::from((time.in_zone(&zone)?.date() - first.date()).get_days()) / days + 1;
-    let number = (1..=latest)
-        .rfind(|number| start(*number) <= Some(time))
-        .unwrap_or(0);
-    Some(Period {
-        number: number as usize,
-        local_start: local(number)?,
-        from: start(number)?,
-        until: start(number + 1)?,
-    })
 }
 
 /// Makes a rotation without a new start go on from the present shift of `schedule`. That shift stays with its person,

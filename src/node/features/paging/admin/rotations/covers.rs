@@ -131,9 +131,8 @@ fn check_hours(
         .accounts
         .read(|accounts| Roster::edited(accounts, &group.name, now, cover));
     let basis = Basis::Cover(group.schedule().next_cover_number());
-    let duties = roster.duties(time.start);
-    let (covered, others): (Vec<_>, Vec<_>) = duties
-        .take_while(|duty| duty.from < time.end)
+    let (covered, others): (Vec<_>, Vec<_>) = roster
+        .duties_during(time)
         .partition(|duty| duty.basis == basis && duty.group == roster.group());
     let windows = format!("{} ({})", hours::to_text(&working.windows), rotation.zone);
     let otherwise = admin.group_label(&roster, &working.otherwise);

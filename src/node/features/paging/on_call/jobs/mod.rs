@@ -78,7 +78,7 @@ impl Handover {
             .accounts
             .read(|accounts| accounts.groups.handed_over_at(group).is_some());
         // Two nodes whose clocks are far apart would otherwise undo each other's handovers without end.
-        let duty = Some((roster.on_call(now), roster.changed_at().len()));
+        let duty = Some((roster.on_call(now), roster.changes().len()));
         self.written.take_if(|_| !is_informed);
         if self.written == duty {
             return;

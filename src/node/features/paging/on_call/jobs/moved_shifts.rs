@@ -1,8 +1,8 @@
 //! Tells each person whose shifts have changed, whatever the cause: a new list, a cover, a ban, an expired sign-on, or a
 //! change in a group that stands in.
 //!
-//! It compares the rosters just before and after each change. The result follows from the facts alone, and gives the
-//! message its id. So all nodes send the same message, also after a restart.
+//! It compares the rosters just before and after each change, in the time that the change affects. The result follows from
+//! the facts alone, and gives the message its id. So all nodes send the same message, also after a restart.
 
 use std::collections::{BTreeMap, HashSet};
 use std::ops::Range;
@@ -14,7 +14,7 @@ use chat_protocol::time::days;
 use chat_protocol::{ErrorCode, Refusal, Ts, Uid};
 
 use crate::features::paging::on_call::comparison::{MovedShifts, moved_shifts};
-use crate::features::paging::on_call::{Roster, format_time};
+use crate::features::paging::on_call::{Excerpt, Roster, format_time};
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
 
@@ -34,12 +34,20 @@ const GROUPS_MAX: usize = 4;
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct Change {
     at: Ts,
-    /// Each group, with the number of its roster's earlier changes. If one of those arrives late, the result may differ.
-    groups: Vec<(String, usize)>,
+    groups: Vec<ChangedGroup>,
+}
+
+#[derive(Clone, PartialEq, Eq, Hash)]
+struct ChangedGroup {
+    name: String,
+    /// The number of its roster's earlier changes. If one of those arrives late, the result may differ.
+    earlier: usize,
+    affected: Range<Ts>,
 }
 
 /// One group's part in a message.
 struct Section {
+    /// It has only the covers of the affected time.
     roster: Arc<Roster>,
     moved: MovedShifts,
 }
@@ -88,12 +96,15 @@ fn recent_changes(shared: &Shared) -> Vec<Change> {
         groups.retain(|group| !accounts.groups.schedule(group).is_empty());
         groups
     });
-    let mut by_time = BTreeMap::<Ts, Vec<(String, usize)>>::new();
+    let mut by_time = BTreeMap::<Ts, Vec<ChangedGroup>>::new();
     for roster in scheduled.iter().map(|group| shared.paging().roster(group)) {
-        let times = roster.changed_at().into_iter().enumerate();
-        for (earlier, at) in times.filter(|(_, at)| *at > earliest) {
-            let group = roster.group().to_owned();
-            by_time.entry(at).or_default().push((group, earlier));
+        let changes = roster.changes().into_iter().enumerate();
+        for (earlier, (at, affected)) in changes.filter(|(_, (at, _))| *at > earliest) {
+            by_time.entry(at).or_default().push(ChangedGroup {
+                name: roster.group().to_owned(),
+                earlier,
+                affected,
+            });
         }
     }
     let changes = by_time
@@ -106,13 +117,19 @@ async fn tell(shared: &Shared, change: &Change) -> Result<(), Refusal> {
     let at = change.at;
     let now = shared.now();
     let mut messages = BTreeMap::<Uid, Vec<Section>>::new();
-    for (group, _) in &change.groups {
+    for group in &change.groups {
+        let affected = group.affected.clone();
+        let excerpts = [at.just_before(), at].map(|as_of| Excerpt {
+            as_of,
+            during: affected.clone(),
+        });
         let [before, after] = shared.accounts.read(|accounts| {
-            [at.just_before(), at].map(|as_of| Arc::new(Roster::as_of(accounts, group, now, as_of)))
+            excerpts.map(|excerpt| Arc::new(Roster::excerpt(accounts, &group.name, now, &excerpt)))
         });
         let roster = Arc::clone(&after);
         // A year of working hours has many boundaries.
-        let comparing = tokio::task::spawn_blocking(move || moved_shifts(&before, &after, at));
+        let comparing =
+            tokio::task::spawn_blocking(move || moved_shifts(&before, &after, &affected));
         let failed = |_| Refusal::new(ErrorCode::Internal, "the comparison has failed");
         for (uid, moved) in comparing.await.map_err(failed)? {
             let is_over = (moved.gained.iter().chain(&moved.lost)).all(|time| time.end <= now);

@@ -6,7 +6,7 @@ use crate::features::paging::on_call::comparison::moved_shifts;
 /// Returns the first gained and the first lost time of each person, as in `cy +03-29 07:00`.
 fn moved(before: &Roster, after: &Roster) -> String {
     let mut texts = Vec::new();
-    for (person, moved) in moved_shifts(before, after, utc("03-23")) {
+    for (person, moved) in moved_shifts(before, after, &(utc("03-23")..NEVER)) {
         for (sign, times) in [('+', moved.gained), ('-', moved.lost)] {
             texts.extend(times.first().map(|time| {
                 let start = time.start.format(&TimeZone::UTC, "%m-%d %H:%M");
@@ -39,4 +39,35 @@ fn the_day_shift_gains_the_nights_when_the_night_group_is_left_empty() {
     let [before, after] = [plain("di"), plain("di").with_ban("di", utc("03-23"))]
         .map(|nights| days.beside(&[("nights", nights)]));
     assert_eq!(moved(&before, &after), "ann +03-23 00:00, di -03-23 00:00");
+}
+
+#[test]
+fn a_cover_and_its_removal_move_shifts_only_in_the_time_that_they_affect() {
+    let nights = [("nights", plain("di"))];
+    let mut schedule = weekly()
+        .working("mon-fri 08:00-16:00", "nights")
+        .covered("cy", "03-24", "04-20");
+    let created = utc("03-23");
+    let cover = ScheduleEdit::Cover {
+        uid: uid("bo"),
+        from: utc("04-14 10:00"),
+        until: utc("04-27 10:00"),
+    };
+    let removal = ScheduleEdit::Uncover {
+        uid: uid("bo"),
+        created,
+    };
+    for (at, edit, start) in [
+        (created, cover, utc("04-14 10:00")),
+        (utc("04-19"), removal, utc("04-19")),
+    ] {
+        let before = schedule.beside(&nights);
+        schedule.apply(at, edit);
+        let after = schedule.beside(&nights);
+        let affected = &after.changes()[&at];
+        assert_eq!(*affected, start..utc("04-27 10:00"));
+        let moved = moved_shifts(&before, &after, affected);
+        assert!(!moved.is_empty());
+        assert_eq!(moved, moved_shifts(&before, &after, &(at..NEVER)));
+    }
 }
