@@ -16,6 +16,7 @@ use crate::support::people::accepted;
 use crate::support::programs::Workspace;
 use crate::support::push_service::{get, press_button};
 use crate::support::reusable_address;
+use crate::support::web::request;
 
 /// UnifiedPush apps have topics of this form.
 const APP_TOPIC: &str = "upAbCdEf123456";
@@ -238,4 +239,48 @@ async fn the_button_stops_a_page_at_another_machine_after_the_paging_one_has_die
     })
     .await;
     assert_eq!(pages(&ntfy, "ann", "and 1 more").await, 0);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs the ntfy server: ./test ntfy"]
+async fn the_second_button_arrives_and_snoozes() {
+    let space = Workspace::new();
+    let (_ntfy, ntfy) = start_ntfy(&space).await;
+    let node = start_node(&space, "n1", AT_ONCE, &[]);
+    let bridge = space.bridge(&node, &[]);
+    let mut ann = member(&node, "ann").await;
+    let mut bob = member(&node, "bob").await;
+    add_topic(&mut ann, &format!("http://{ntfy}/ann")).await;
+    let id = bob.say("ops", "@ann the shop is down").await["id"].take();
+    accepted(&mut bob, json!({"type": "urgent", "id": id})).await;
+    wait_until("ann is paged", async || {
+        pages(&ntfy, "ann", "shop").await > 0
+    })
+    .await;
+
+    let sent = get(&ntfy, "/ann/json?poll=1&priority=5").await;
+    let page = sent.lines().find_map(|line| {
+        serde_json::from_str::<Value>(line)
+            .ok()
+            .filter(Value::is_object)
+    });
+    let button = page.unwrap()["actions"][1].take();
+    assert_eq!(
+        [
+            &button["action"],
+            &button["label"],
+            &button["method"],
+            &button["url"]
+        ],
+        ["http", "30 min", "POST", "https://chat.example/snooze"]
+    );
+    let token = button["body"].as_str().unwrap();
+    assert_eq!(
+        request(bridge.port("web"), "POST /snooze", &[], token)
+            .await
+            .status,
+        200
+    );
+    let listed = accepted(&mut ann, json!({"type": "urgent_messages"})).await;
+    assert!(listed["messages"][0]["rings_at"].is_i64(), "{listed}");
 }
