@@ -18,6 +18,7 @@
 //!   [`StoreError::Busy`] at once. To wait for a place in the queue instead, first call [`Store::reserve`]. It returns
 //!   the place as a [`Slot`].
 //! - [`Store::ingest`] stores events of peers. The events of each origin must come in order and without gaps.
+//!   `Store::ingest_in_steps` does that for an import.
 //! - [`Store::read`] runs a closure with a [`Reader`] on a snapshot of the log. Queries about a room take a version
 //!   vector `up_to`: for each origin, the `seq` of the last event that the query may return. To answer a client, pass
 //!   the vector of the events that the node has already published to the room's members. The client receives all later
@@ -405,7 +406,7 @@ impl Store {
             .search
             .clone()
             .ok_or_else(|| StoreError::NoSearch("it was opened without an index".to_owned()))?;
-        let indexed = searching.wait_until_indexed(&self.held()).await?;
+        let indexed_percent = searching.wait_until_indexed(&self.held()).await?;
         let permit = searching.permit().await;
         let read = self.read(move |log| {
             // The permit limits the number of concurrent searches. It moves into the closure, because the search keeps
@@ -417,7 +418,7 @@ impl Store {
         Ok(SearchHits {
             messages,
             more,
-            indexed,
+            indexed_percent,
         })
     }
 

@@ -23,11 +23,10 @@ pub(super) async fn search(
     let scope = scope(context, room.as_ref(), &query.rooms)?;
     let limit = limit.unwrap_or(SEARCH_DEFAULT);
     let found = find(context, query, scope, limit).await?;
-    let messages = shown(context, found.messages);
     Ok(Results {
-        messages,
+        indexed: (!found.is_indexed()).then_some(false),
+        messages: shown(context, found.messages),
         more: found.more,
-        indexed: (!found.indexed).then_some(false),
     })
 }
 
@@ -93,13 +92,23 @@ pub(super) async fn wide(
         limit.map_or(SEARCH_DEFAULT, |limit| limit as usize),
     )
     .await?;
-    let notes = Vec::from_iter(authors.notes(&found.messages).chain(exclusions));
+    let progress = found.indexed_percent.map(progress_note);
+    let notes = Vec::from_iter(
+        authors
+            .notes(&found.messages)
+            .chain(exclusions)
+            .chain(progress),
+    );
     Ok(answer::Found {
         notes: Some(notes).filter(|notes| !notes.is_empty()),
+        indexed: found.is_indexed(),
         messages: shown(context, found.messages),
         more: found.more,
-        indexed: found.indexed,
     })
+}
+
+fn progress_note(percent: u64) -> String {
+    format!("The search index is {percent}% complete.")
 }
 
 fn exclusion_note(excluded: &[String]) -> Option<String> {
@@ -136,10 +145,10 @@ pub(super) async fn files(
     context.check_still_visible(&room)?;
     let view = context.view(&room);
     Ok(answer::RoomFiles {
+        indexed: found.is_indexed(),
         messages: view.messages(found.messages),
         room: view.label,
         more: found.more,
-        indexed: found.indexed,
     })
 }
 

@@ -4,6 +4,7 @@
 use std::collections::HashSet;
 use std::fs;
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_protocol::{Body, MessageId, Nonce, RoomKey, RoomName, Text, Ts, Uid, UserName};
 use tempfile::TempDir;
@@ -26,6 +27,7 @@ struct Written {
 struct Chat {
     store: Store,
     commits: Commits,
+    clock: Arc<ManualClock>,
     log: Reader,
     index: Index,
     dir: TempDir,
@@ -42,7 +44,7 @@ impl Chat {
         let dir = tempfile::tempdir().unwrap();
         let clock = Arc::new(ManualClock::at(Ts(1_763_800_000_000_000)));
         let (store, commits) =
-            Store::open(dir.path(), &dir.path().join("marks"), "n1", clock).unwrap();
+            Store::open(dir.path(), &dir.path().join("marks"), "n1", clock.clone()).unwrap();
         let log = Reader::new(schema::open_reader(&dir.path().join(LOG_FILE)).unwrap());
         let mut index = Index::open(&dir.path().join(INDEX_FILE), &log).unwrap();
         let set = format!("INSERT INTO docs (docs, rank) VALUES ('pgsz', {page_bytes})");
@@ -53,6 +55,7 @@ impl Chat {
         Chat {
             store,
             commits,
+            clock,
             log,
             index,
             dir,
@@ -98,6 +101,8 @@ impl Chat {
     }
 
     async fn submit(&mut self, bodies: Vec<Body>) -> Vec<(MessageId, Ts)> {
+        // The first message of each second has its row id in another range than the others.
+        self.clock.advance(Duration::from_secs(1));
         let mut events = Vec::new();
         for body in bodies {
             events.push(NewEvent {
@@ -162,6 +167,7 @@ impl Chat {
 
     fn index_all(&mut self) {
         while self.index.index_next(&self.log).unwrap() == Step::Behind {}
+        self.index.merge_next().unwrap();
     }
 
     fn index_and_wipe(&mut self) {

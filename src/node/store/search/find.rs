@@ -12,15 +12,17 @@ use chat_protocol::server::Message;
 use rusqlite::Connection;
 
 use super::Scope;
-use super::index_file::{IndexError, first_id_at};
+use super::index_file::IndexError;
 use super::indexer::TERM_CHARS_MIN;
 use super::query::{Query, Term};
+use super::row_ids::id_ranges;
 use super::words::{self, words};
 use crate::store::error::StoreError;
 use crate::store::reading::current_message::{MESSAGE_COLUMNS, MESSAGE_JOINS, read_message};
 use crate::store::reading::pagination::{Page, sort};
 use crate::store::reading::reader::Reader;
-use crate::store::tables::interner::{Oid, Rid};
+use crate::store::tables::event_rows::StoredPosition;
+use crate::store::tables::interner::Rid;
 
 /// Maximum number of words to which a prefix such as `dep*` is expanded (`deploy OR depth OR …`). For an expanded
 /// query, SQLite returns the newest matches at once. If more words begin with the prefix, the search uses SQLite's
@@ -51,6 +53,8 @@ pub(super) fn find(
     scope: &Scope,
     limit: usize,
 ) -> Result<Page, IndexError> {
+    // An edit can move a message to the other range of row ids, so both are read in one snapshot.
+    let _snapshot = index.unchecked_transaction()?;
     let rids = rids(log, scope)?;
     let Some(mut all) = conditions(index, query)? else {
         return Ok(Page::default());
@@ -96,20 +100,24 @@ fn read_matches(
     limit: usize,
 ) -> Result<Option<Page>, IndexError> {
     let dropped = Cell::new(0);
-    let to = query
+    let first = query.after.map_or(i64::MIN, |after| after.just_after().0);
+    let last = query
         .before
-        .map_or(i64::MAX, |before| first_id_at(before.0));
-    let from = query
-        .after
-        .map_or(0, |after| first_id_at(after.just_after().0));
-    // A message's `rowid` rises with its time, so SQLite returns the newest messages first without sorting, and
-    // the search ends once the page is full.
-    let mut select = index.prepare_cached(
-        "SELECT p.oid, p.seq FROM docs CROSS JOIN places p ON p.id = docs.rowid
-         WHERE docs MATCH ?1 AND docs.rowid < ?2 AND docs.rowid >= ?3 ORDER BY docs.rowid DESC",
-    )?;
-    let messages = select.query_and_then((wanted, to, from), |row| {
-        let found = current_message(log, (row.get(0)?, row.get(1)?))?;
+        .map_or(i64::MAX, |before| before.0.saturating_sub(1));
+    // SQLite returns each range's newest messages first without sorting, so the search ends once the page is full.
+    let sql = "SELECT p.ts, p.oid, p.seq FROM docs CROSS JOIN places p ON p.id = docs.rowid
+               WHERE docs MATCH ?1 AND docs.rowid BETWEEN ?2 AND ?3 AND p.ts BETWEEN ?4 AND ?5
+               ORDER BY docs.rowid DESC";
+    let mut select_seconds = index.prepare_cached(sql)?;
+    let mut select_microseconds = index.prepare_cached(sql)?;
+    let [seconds, microseconds] =
+        id_ranges(first..=last).map(|ids| (wanted, *ids.start(), *ids.end(), first, last));
+    let places = newest_first(
+        select_seconds.query_map(seconds, |row| StoredPosition::read(row, 0))?,
+        select_microseconds.query_map(microseconds, |row| StoredPosition::read(row, 0))?,
+    );
+    let messages = places.map(|place| {
+        let found = current_message(log, place?)?;
         let found = found.filter(|(rid, message)| {
             let is_visible = is_in_scope(*rid);
             dropped.set(dropped.get() + usize::from(!is_visible));
@@ -119,12 +127,29 @@ fn read_matches(
                 && !is_excluded(query, message)
         });
         Ok::<_, IndexError>(found.map(|(_, message)| message))
-    })?;
+    });
     let messages = messages.take_while(|_| dropped.get() <= dropped_max);
     let mut page = Page::fill(messages.filter_map(Result::transpose), limit.max(1))?;
     sort(&mut page.messages);
     page.messages.reverse();
     Ok((dropped.get() <= dropped_max).then_some(page))
+}
+
+/// Merges two lists that each have the newest message first. An error comes at once.
+fn newest_first<Places: Iterator<Item = rusqlite::Result<StoredPosition>>>(
+    one: Places,
+    other: impl Iterator<Item = Places::Item>,
+) -> impl Iterator<Item = Places::Item> {
+    let mut one = one.peekable();
+    let mut other = other.peekable();
+    let time = |place: &Places::Item| place.as_ref().map_or(i64::MAX, |place| place.ts);
+    std::iter::from_fn(move || {
+        if one.peek().map(time) >= other.peek().map(time) {
+            one.next()
+        } else {
+            other.next()
+        }
+    })
 }
 
 fn rids(log: &Reader, scope: &Scope) -> Result<HashSet<Rid>, StoreError> {
@@ -244,13 +269,16 @@ fn any_of(phrases: impl Iterator<Item = String>) -> String {
 
 /// Returns the message at this position of the log. Returns `None` if the message is deleted, or if it is a duplicate:
 /// another node accepted the same message earlier.
-fn current_message(log: &Reader, place: (Oid, i64)) -> Result<Option<(Rid, Message)>, StoreError> {
+fn current_message(
+    log: &Reader,
+    place: StoredPosition,
+) -> Result<Option<(Rid, Message)>, StoreError> {
     let mut select = log.conn().prepare_cached(&format!(
         "SELECT {MESSAGE_COLUMNS} FROM events e
          CROSS JOIN timeline t ON t.rid = e.rid AND t.ts = e.ts AND t.oid = e.oid AND t.seq = e.seq
          {MESSAGE_JOINS} WHERE e.oid = ?1 AND e.seq = ?2"
     ))?;
-    let mut rows = select.query(place)?;
+    let mut rows = select.query((place.oid, place.seq))?;
     let Some(row) = rows.next()? else {
         return Ok(None);
     };

@@ -13,6 +13,7 @@ use chat_protocol::RoomKey;
 use rusqlite::config::DbConfig;
 use rusqlite::{Connection, ErrorCode, OpenFlags, OptionalExtension};
 
+use super::merging;
 use crate::store::disk::wal::preallocate_wal_index;
 use crate::store::error::StoreError;
 use crate::store::reading::reader::Reader;
@@ -25,7 +26,7 @@ const FILE_MODE: u32 = 0o600;
 
 /// Increase this number if you change the tables or the way in which texts are split into words. The node then rebuilds
 /// indexes of other versions, so going back to an earlier release works too.
-const INDEX_VERSION: i64 = 3;
+const INDEX_VERSION: i64 = 4;
 
 /// SQLite stores this number in the file's header. It marks the file as this program's search index.
 const APPLICATION_ID: i64 = 0x6368_6173;
@@ -44,19 +45,20 @@ const STATEMENT_CACHE_SIZE: usize = 32;
 /// Beside whole words, `docs` has their first characters, in these lengths.
 pub(super) const PREFIX_CHARS: [usize; 2] = [2, 3];
 
-/// - `docs`: the messages that have each word. Its `rowid` rises with the message's time (see [`first_id_at`]).
-/// - `places`: for each `rowid` of `docs`, the event in the log, and the words. `docs` needs these to delete the message
+/// - `docs`: the messages that have each word. The module `row_ids` chooses its `rowid`.
+/// - `places`: for each `rowid` of `docs`, the event in the log, its time, and the words. `docs` needs these to delete the message
 ///   when the log no longer has its text.
 /// - `terms`: the words in the index, except short ones, for searches by prefix.
 /// - `progress`: the last indexed event of each origin. These events also show whether the index belongs to this log.
 /// - `rooms`: the log's numbers for the rooms in `docs`.
 /// - `state`: how many of the log's removed messages have left the index, and whether the files have copies of deleted rows.
 ///
-/// Each merge of FTS5's segments writes their words again. So a batch becomes one segment (`hashsize`), and a merge takes eight.
+/// Each merge of FTS5's segments writes their words again. So a batch becomes one segment (`hashsize`).
 const TABLES: &str = "
 CREATE VIRTUAL TABLE docs USING fts5(words, content='', columnsize=0, prefix='{PREFIX_CHARS}', tokenize='ascii');
-INSERT INTO docs (docs, rank) VALUES ('secure-delete', 1), ('automerge', 8), ('hashsize', 8388608);
-CREATE TABLE places (id INTEGER PRIMARY KEY, oid INTEGER NOT NULL, seq INTEGER NOT NULL, words TEXT NOT NULL);
+INSERT INTO docs (docs, rank) VALUES ('secure-delete', 1), ('hashsize', 8388608);
+CREATE TABLE places (
+  id INTEGER PRIMARY KEY, ts INTEGER NOT NULL, oid INTEGER NOT NULL, seq INTEGER NOT NULL, words TEXT NOT NULL);
 CREATE TABLE state (removed INTEGER NOT NULL, needs_wipe INTEGER NOT NULL);
 CREATE TABLE terms (term TEXT PRIMARY KEY) WITHOUT ROWID;
 CREATE TABLE progress (
@@ -64,14 +66,6 @@ CREATE TABLE progress (
   uid TEXT NOT NULL, nonce TEXT NOT NULL);
 CREATE TABLE rooms (rid INTEGER PRIMARY KEY, key TEXT NOT NULL);
 ";
-
-/// Maximum number of messages with the same timestamp that the index can hold. A node never gives two events the same
-/// timestamp, so the limit is exceeded only if more than 1,024 nodes write in the same microsecond.
-pub(super) const IDS_PER_TS: i64 = 1024;
-
-/// The latest time in microseconds that the index distinguishes: the greatest integer that every JSON parser can
-/// represent exactly. Later messages are indexed as if they had this time.
-const TS_MAX: i64 = (1 << 53) - 1;
 
 /// Why the index cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -116,12 +110,6 @@ impl From<io::Error> for IndexError {
     }
 }
 
-/// Returns the smallest `rowid` for messages with the timestamp `ts`. Each timestamp has a range of [`IDS_PER_TS`] row
-/// ids.
-pub(super) fn first_id_at(ts: i64) -> i64 {
-    ts.clamp(0, TS_MAX) * IDS_PER_TS
-}
-
 /// Opens the index for writing. If the index is missing or damaged, has another version, or belongs to another log than
 /// `log`, replaces it with an empty one.
 pub(super) fn open_writer(path: &Path, log: &Reader) -> Result<Connection, IndexError> {
@@ -150,7 +138,7 @@ fn try_open(path: &Path, log: &Reader) -> Result<Connection, IndexError> {
     conn.pragma_update(None, "secure_delete", true)?;
     if tables == 0 {
         let prefixes = PREFIX_CHARS.map(|chars| chars.to_string()).join(" ");
-        let tables = TABLES.replace("{PREFIX_CHARS}", &prefixes);
+        let tables = TABLES.replace("{PREFIX_CHARS}", &prefixes) + &merging::settings();
         let removed = log.removed_count()?;
         conn.execute_batch(&format!(
             "BEGIN IMMEDIATE; {tables} INSERT INTO state VALUES ({removed}, FALSE);

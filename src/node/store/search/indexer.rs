@@ -10,9 +10,10 @@ use chat_protocol::limits::QUERY_PREFIX_CHARS_MIN;
 use chat_protocol::{MessageId, Origin, RoomKey, Seq, UserName, VersionVector};
 use rusqlite::{Connection, OptionalExtension};
 
-use super::index_file::{self, IDS_PER_TS, IndexError, first_id_at};
+use super::index_file::{self, IndexError};
 use super::leftovers::remove_leftovers;
-use super::merging;
+use super::merging::{self, MergeNeed};
+use super::row_ids::id_ranges;
 use super::wiping::WipingConnection;
 use super::words::{self, words};
 use crate::store::error::StoreError;
@@ -46,8 +47,7 @@ pub(super) struct Index {
     removed: i64,
     terms: HashSet<String>,
     pub(super) is_catching_up: bool,
-    /// False once a step has found no segments to merge, until the next batch.
-    pub(super) may_need_merge: bool,
+    pub(super) merge_need: MergeNeed,
 }
 
 /// The outcome of [`Index::index_next`].
@@ -104,7 +104,7 @@ impl Index {
             file: WipingConnection::new(conn, path)?,
             terms: HashSet::new(),
             is_catching_up: false,
-            may_need_merge: true,
+            merge_need: MergeNeed::Possible,
         })
     }
 
@@ -132,13 +132,12 @@ impl Index {
         if self.terms.len() > TERMS_REMEMBERED_MAX {
             self.terms.clear();
         }
-        let written = self.file.write(|conn| {
-            merging::configure(conn)?;
-            write_batch(conn, &batch, &mut self.terms)
-        });
+        let written = self
+            .file
+            .write(|conn| write_batch(conn, &batch, &mut self.terms));
         // The table has lost the terms of a failed transaction.
         written.inspect_err(|_| self.terms.clear())?;
-        self.may_need_merge = true;
+        self.merge_need = MergeNeed::Possible;
         self.progress
             .extend(batch.origins.iter().map(|read| (read.oid, read.seq)));
         self.removed += batch.removed as i64;
@@ -154,13 +153,7 @@ impl Index {
 
     /// Does the next step of a merge, if one is needed.
     pub(super) fn merge_next(&mut self) -> Result<(), IndexError> {
-        let mut has_merged = false;
-        self.file.write(|conn| {
-            merging::configure(conn)?;
-            has_merged = merging::merge_step(conn)?;
-            Ok(())
-        })?;
-        self.may_need_merge = has_merged;
+        self.merge_need = self.file.write(merging::merge_step)?;
         Ok(())
     }
 
@@ -280,7 +273,8 @@ fn read_doc(log: &Reader, place: StoredPosition) -> Result<Option<Doc>, StoreErr
     }))
 }
 
-/// Writes the messages in order of time, which is fastest for the index. `terms` are words that the table `terms` has.
+/// Changes `docs` in the order of the row ids, because FTS5 begins a new segment whenever an id is smaller than the last.
+/// `terms` are words that the table `terms` has.
 fn write_batch(
     conn: &Connection,
     batch: &IndexBatch,
@@ -297,10 +291,16 @@ fn write_batch(
         }
     }
     if !obsolete.is_empty() {
+        obsolete.sort_unstable_by_key(|(id, _)| *id);
         delete_docs(conn, &obsolete, terms)?;
     }
+    let mut placed = BTreeMap::new();
     for (place, words) in new {
-        insert_doc(conn, place, words)?;
+        placed.extend(insert_place(conn, place, words)?.map(|id| (id, words)));
+    }
+    for (id, words) in placed {
+        conn.prepare_cached("INSERT INTO docs (rowid, words) VALUES (?1, ?2)")?
+            .execute((id, words))?;
         for word in words.split(' ').filter(|word| is_term(word)) {
             if !terms.contains(word) {
                 conn.prepare_cached("INSERT OR IGNORE INTO terms (term) VALUES (?1)")?
@@ -338,11 +338,6 @@ fn is_term(word: &str) -> bool {
     word.chars().nth(TERM_CHARS_MIN - 1).is_some() && !words::is_tag(word)
 }
 
-/// Returns the row ids that are reserved for the messages with this timestamp.
-fn ids_at(ts: i64) -> (i64, i64) {
-    (first_id_at(ts), first_id_at(ts) + (IDS_PER_TS - 1))
-}
-
 /// Returns the row id and the words of the message, if the index has it.
 fn stored_doc(
     conn: &Connection,
@@ -351,10 +346,13 @@ fn stored_doc(
     let mut select = conn.prepare_cached(
         "SELECT id, words FROM places WHERE id BETWEEN ?1 AND ?2 AND oid = ?3 AND seq = ?4",
     )?;
-    let (first, last) = ids_at(ts);
-    Ok(select
-        .query_row((first, last, oid, seq), |row| row.try_into())
-        .optional()?)
+    for ids in id_ranges(ts..=ts) {
+        let found = select.query_row((ids.start(), ids.end(), oid, seq), |row| row.try_into());
+        if let Some(doc) = found.optional()? {
+            return Ok(Some(doc));
+        }
+    }
+    Ok(None)
 }
 
 fn delete_docs(
@@ -390,26 +388,23 @@ fn delete_docs(
     Ok(())
 }
 
-fn insert_doc(
+/// Adds the message to `places`, and returns its row id; `None` if no id is free.
+fn insert_place(
     conn: &Connection,
     (ts, oid, seq): (i64, Oid, i64),
     words: &str,
-) -> Result<(), IndexError> {
-    let (first, last) = ids_at(ts);
-    let mut select = conn.prepare_cached("SELECT id FROM places WHERE id BETWEEN ?1 AND ?2")?;
-    let used: BTreeSet<i64> = select
-        .query_map((first, last), |row| row.get(0))?
-        .collect::<Result<_, _>>()?;
-    let Some(id) = (first..=last).find(|id| !used.contains(id)) else {
-        tracing::warn!(
-            ts,
-            "more messages of one moment than the index can tell apart"
-        );
-        return Ok(());
-    };
-    conn.prepare_cached("INSERT INTO docs (rowid, words) VALUES (?1, ?2)")?
-        .execute((id, words))?;
-    conn.prepare_cached("INSERT INTO places (id, oid, seq, words) VALUES (?1, ?2, ?3, ?4)")?
-        .execute((id, oid, seq, words))?;
-    Ok(())
+) -> Result<Option<i64>, IndexError> {
+    let mut insert = conn.prepare_cached(
+        "INSERT OR IGNORE INTO places (id, ts, oid, seq, words) VALUES (?1, ?2, ?3, ?4, ?5)",
+    )?;
+    for id in id_ranges(ts..=ts).into_iter().flatten() {
+        if insert.execute((id, ts, oid, seq, words))? > 0 {
+            return Ok(Some(id));
+        }
+    }
+    tracing::warn!(
+        ts,
+        "more messages of one moment than the index can tell apart"
+    );
+    Ok(None)
 }

@@ -11,8 +11,8 @@
 //!
 //! # Reading order
 //!
-//! `words` (how texts are split into words), `query` (what the user typed), `index_file` (the tables),
-//! `indexer` (fills the tables from the log), `pacing` (when), `merging`, `find` (runs a search), `leftovers` and `wiping` (remove the
+//! `words` (how texts are split into words), `query` (what the user typed), `index_file` (the tables), `row_ids`,
+//! `indexer` (fills the tables from the log), `pacing` (when), `segments` and `merging`, `find` (runs a search), `leftovers` and `wiping` (remove the
 //! traces of deleted words).
 
 #[cfg(test)]
@@ -24,6 +24,8 @@ mod leftovers;
 mod merging;
 mod pacing;
 mod query;
+mod row_ids;
+mod segments;
 #[cfg(test)]
 mod tests;
 mod wiping;
@@ -41,6 +43,7 @@ use chat_protocol::server::Message;
 use chat_protocol::{RoomKey, Uid, VersionVector};
 use index_file::IndexError;
 use indexer::{Index, Step};
+use merging::MergeNeed;
 use pacing::{Backlog, Retry};
 pub use query::Query;
 pub(crate) use query::WideSyntax;
@@ -103,9 +106,16 @@ pub struct SearchHits {
     pub messages: Vec<Message>,
     /// Older matches exist.
     pub more: bool,
-    /// Whether the index contained all events that were stored when the search began. If not, some matches may be
+    /// How far the index was, if it lacked some of the events that were stored when the search began. Matches may then be
     /// missing.
-    pub indexed: bool,
+    pub indexed_percent: Option<u64>,
+}
+
+impl SearchHits {
+    /// Returns whether the index contained all events that were stored when the search began.
+    pub fn is_indexed(&self) -> bool {
+        self.indexed_percent.is_none()
+    }
 }
 
 /// The state of the index, which its thread reports to searches.
@@ -116,6 +126,18 @@ struct IndexProgress {
     indexed: VersionVector,
     /// Why the indexing thread cannot write the index. The thread tries again later. Searches use an open index as it is.
     error: Option<String>,
+}
+
+impl IndexProgress {
+    /// Returns the indexed share of the events in `held`, rounded down; `None` if all are indexed.
+    fn percent_of(&self, held: &VersionVector) -> Option<u64> {
+        let all: u64 = held.iter().map(|(_, seq)| seq).sum();
+        let indexed: u64 = held
+            .iter()
+            .map(|(origin, seq)| self.indexed.get(origin).min(seq))
+            .sum();
+        (indexed < all).then(|| indexed * 100 / all)
+    }
 }
 
 /// Since when the index has taken no events, and why.
@@ -190,11 +212,11 @@ impl SearchService {
     }
 
     /// Waits until the index contains all events that the version vector `held` covers, but for at most
-    /// [`INDEX_WAIT_MAX`]. Returns whether the index contains them.
+    /// [`INDEX_WAIT_MAX`]. Returns [`SearchHits::indexed_percent`].
     pub(super) async fn wait_until_indexed(
         &self,
         held: &VersionVector,
-    ) -> Result<bool, StoreError> {
+    ) -> Result<Option<u64>, StoreError> {
         let mut progress = self.state.progress.subscribe();
         let is_there = |progress: &IndexProgress| {
             progress.error.is_some() || (progress.open && progress.indexed.includes(held))
@@ -206,7 +228,7 @@ impl SearchService {
         }
         let progress = progress.borrow();
         if progress.open {
-            return Ok(progress.indexed.includes(held));
+            return Ok(progress.percent_of(held));
         }
         let why = progress
             .error
@@ -329,6 +351,7 @@ impl SearchState {
     fn follow_log(self: &Arc<Self>) -> Result<(), IndexError> {
         let log = Reader::new(schema::open_reader(&self.log)?);
         let mut index = Index::open(&self.path, &log)?;
+        self.report_progress(&index, &log, None)?;
         let mut wipe_from = Instant::now();
         let mut backlog = Backlog::new(Instant::now());
         let mut index_retry = Retry::new();
@@ -354,8 +377,7 @@ impl SearchState {
             };
             let is_fetching = lock(&self.shared.backlog_seen)
                 .is_some_and(|at| at.elapsed() < FETCH_PAUSE)
-                && opened_at.elapsed() < FETCHING_MAX
-                && self.progress.borrow().open;
+                && opened_at.elapsed() < FETCHING_MAX;
             index.is_catching_up = is_fetching
                 || (index.is_catching_up && (step == Step::Behind || seen != indexed_events));
             let is_due = is_wanted
@@ -363,12 +385,14 @@ impl SearchState {
                     && (step == Step::Behind || backlog.is_due(seen - indexed_events, began)))
                 || (may_have_removed && index.has_removed_messages(&log)?);
             let is_due = is_due && index_retry.is_due(began);
-            if is_due {
+            if is_due && index.merge_need == MergeNeed::Urgent && merge_retry.is_due(began) {
+                step = Step::Behind;
+            } else if is_due {
                 step = self.index_next(&mut index, &log, &mut index_retry)?;
                 indexed_events = seen;
                 backlog = Backlog::new(began);
             }
-            let is_merge_due = index.may_need_merge && merge_retry.is_due(began);
+            let is_merge_due = index.merge_need != MergeNeed::None && merge_retry.is_due(began);
             if is_merge_due {
                 merge_index(&mut index, &mut merge_retry)?;
             }
@@ -382,7 +406,9 @@ impl SearchState {
             } else {
                 self.wait_for_work(
                     indexed_events,
-                    step == Step::Behind || index.may_need_merge || index.file.needs_wipe()?,
+                    step == Step::Behind
+                        || index.merge_need != MergeNeed::None
+                        || index.file.needs_wipe()?,
                 );
             }
         }
@@ -438,12 +464,22 @@ impl SearchState {
             }
             Err(fault) => return Err(fault),
         };
+        self.report_progress(index, log, error)?;
+        Ok(step)
+    }
+
+    fn report_progress(
+        &self,
+        index: &Index,
+        log: &Reader,
+        error: Option<String>,
+    ) -> Result<(), StoreError> {
         self.progress.send_replace(IndexProgress {
             open: true,
             indexed: index.version_vector(log)?,
             error,
         });
-        Ok(step)
+        Ok(())
     }
 
     /// Pauses after some work, to leave the processor and the disk to the rest of the node. If a search begins to wait

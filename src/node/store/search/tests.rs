@@ -81,7 +81,7 @@ impl SearchTestStore {
         loop {
             let found = self.store.search(query.clone(), scope.clone(), limit).await;
             match found {
-                Ok(found) if found.indexed => return found,
+                Ok(found) if found.is_indexed() => return found,
                 found => assert!(began.elapsed() < DEADLINE, "{found:?}"),
             }
             tokio::time::sleep(Duration::from_millis(20)).await;
@@ -373,6 +373,73 @@ async fn search_pages_go_back_in_time_without_splitting_equal_timestamps() {
     assert_eq!(all, wanted.collect::<Vec<_>>());
 }
 
+/// Four nodes have written at these times, in milliseconds. The later messages of a second often arrive first.
+const CROWDED_SECONDS: [&[u64]; 4] = [
+    &[900, 1_000, 2_999, 7_500, 60_000],
+    &[0, 900, 999, 1_001, 3_000, 7_500],
+    &[1, 2, 3, 899, 2_000, 2_001, 7_499, 7_500],
+    &[450, 1_999, 5_000, 59_999],
+];
+
+#[tokio::test]
+async fn messages_that_share_a_second_keep_their_order_in_pages_and_date_filters() {
+    let mut node = SearchTestStore::start("n1");
+    let mut written = Vec::new();
+    for (writer, times) in CROWDED_SECONDS.into_iter().enumerate() {
+        let events = (1..).zip(times).map(|(seq, millis)| {
+            let ts = START + Duration::from_millis(*millis);
+            let text = format!("tick {millis} {writer}");
+            written.push((ts.0, text.clone()));
+            Arc::new(Event {
+                origin: Origin::parse(&format!("m{writer}-0000")).unwrap(),
+                seq,
+                ts,
+                room: room("lobby"),
+                uid: uid(ALICE),
+                name: UserName::parse("alice").unwrap(),
+                nonce: Nonce::parse(&format!("{millis}-{writer}")).unwrap(),
+                body: message_body(&text),
+            })
+        });
+        node.store.ingest(events.collect()).await.unwrap();
+        assert_eq!(node.find("tick").await.len(), written.len());
+    }
+    // The deletion frees the id of the first second, and the edit gives it to another message.
+    node.clock.advance(Duration::from_mins(2));
+    let id = |nonce| MessageId::new(&uid(ALICE), &Nonce::parse(nonce).unwrap());
+    node.submit(room("lobby"), ALICE, Body::Delete { id: id("900-0") })
+        .await;
+    node.submit(room("lobby"), ALICE, edit_body(&id("2-2"), "tick edited"))
+        .await;
+    written.retain(|(_, text)| text != "tick 900 0");
+    let edited = written.iter_mut().find(|(_, text)| text == "tick 2 2");
+    edited.unwrap().1 = "tick edited".to_owned();
+    written.sort_by(|one, other| other.cmp(one));
+
+    let between = |after: i64, before: i64| {
+        let inside = written.iter().filter(|(ts, _)| after < *ts && *ts < before);
+        Vec::from_iter(inside.map(|(_, text)| text.clone()))
+    };
+    for (ts, _) in &written {
+        for edge in [ts - 1, *ts, ts + 1] {
+            let before = node.find(&format!("tick before:{edge}")).await;
+            assert_eq!(before, between(0, edge));
+            let after = node.find(&format!("tick after:{edge}")).await;
+            assert_eq!(after, between(edge, i64::MAX));
+        }
+    }
+    for limit in [1, 2, 5] {
+        let mut page = node.search("tick", lobby(), limit).await;
+        let mut all = texts(&page);
+        while page.more {
+            let query = format!("tick before:{}", page.messages.last().unwrap().ts.0);
+            page = node.search(&query, lobby(), limit).await;
+            all.extend(texts(&page));
+        }
+        assert_eq!(all, between(0, i64::MAX), "{limit}");
+    }
+}
+
 #[tokio::test]
 async fn an_index_that_is_missing_damaged_or_of_another_log_is_made_anew() {
     let mut node = SearchTestStore::start("n1");
@@ -510,7 +577,7 @@ async fn searches_are_answered_while_the_index_takes_no_message_and_it_catches_u
         has_failed = node.store.search_failure().is_some();
         let query = Query::parse("words").unwrap();
         let found = node.store.search(query, lobby(), 10).await.unwrap();
-        assert_eq!((found.indexed, found.messages.len()), (false, 1));
+        assert_eq!((found.indexed_percent, found.messages.len()), (Some(50), 1));
         assert!(began.elapsed() < 3 * DEADLINE);
     }
     holder.execute_batch("ROLLBACK").unwrap();
@@ -542,7 +609,7 @@ async fn storing_does_not_wait_for_the_index() {
     node.send("second 0").await;
     let query = Query::parse("second").unwrap();
     let found = node.store.search(query, lobby(), 10).await.unwrap();
-    assert_eq!((found.indexed, found.messages.len()), (false, 0));
+    assert_eq!((found.is_indexed(), found.messages.len()), (false, 0));
     let began = Instant::now();
     for n in 1..100 {
         node.send(&format!("second {n}")).await;

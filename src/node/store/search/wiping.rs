@@ -29,16 +29,17 @@ impl WipingConnection {
     }
 
     /// Runs `work` in a transaction. All writes must go through this function.
-    pub(super) fn write(
+    pub(super) fn write<T>(
         &mut self,
-        work: impl FnOnce(&Connection) -> Result<(), IndexError>,
-    ) -> Result<(), IndexError> {
+        work: impl FnOnce(&Connection) -> Result<T, IndexError>,
+    ) -> Result<T, IndexError> {
         let transaction = Transaction::new_unchecked(&self.conn, TransactionBehavior::Immediate)?;
-        work(&self.conn)?;
+        let value = work(&self.conn)?;
         self.unclean.clean(&self.conn, false)?;
         transaction.commit()?;
         let noted = self.unclean.note_commit(&self.conn);
-        Ok(noted.inspect_err(|_| self.scan_from = Some(1))?)
+        noted.inspect_err(|_| self.scan_from = Some(1))?;
+        Ok(value)
     }
 
     /// Gives the space of the write-ahead log back, which a failed transaction may have filled the disk with.
