@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeSet, HashSet};
 use std::io::{IsTerminal, Write};
+use std::time::{Duration, Instant};
 
 use chat_protocol::control::{
     ImportCounts, ImportReport, ImportedEvent, REQUEST_BYTES_MAX, answer, request,
@@ -14,11 +15,18 @@ use super::history::ImportedHistory;
 use crate::file_upload::incomplete;
 use crate::host::{ImportError, Node, failure};
 
-/// The node stores a batch in one transaction, during which new messages wait.
+/// The node stores a batch in one transaction if nobody else writes, and large transactions write the same pages less often.
+/// The bytes leave room for the rest of the request.
 const EVENT_BATCH: BatchLimit = BatchLimit {
-    items: 1000,
-    bytes: REQUEST_BYTES_MAX / 2,
+    items: 16 * 1024,
+    bytes: REQUEST_BYTES_MAX - 1024,
 };
+
+/// The first batch has this many events, and so have all batches for a slow node.
+const EVENTS_MIN: usize = 1024;
+
+/// A batch should take the node no longer than this, because it gives up a request after a minute.
+const BATCH_TIME: Duration = Duration::from_secs(10);
 
 /// The node turns a batch into one fact, which has to fit into a frame between nodes.
 const PEOPLE_BATCH: BatchLimit = BatchLimit {
@@ -35,14 +43,11 @@ const LIST_BATCH: BatchLimit = BatchLimit {
 /// An upper bound for the JSON bytes of a member in a list.
 const MEMBER_BYTES: usize = 32;
 
-/// An upper bound for the JSON bytes of an event without its text.
-const EVENT_BYTES: usize = 2048;
+/// An upper bound for the JSON bytes of a room's listing without its members and other rooms.
+const LISTING_BYTES: usize = 2048;
 
 /// An upper bound for the JSON bytes of a person without rooms, and of each room.
 const NAME_BYTES: usize = 512;
-
-/// JSON writes a control character, which is one byte, as `\u0001`.
-const ESCAPED_BYTES: usize = 6;
 
 /// The counts of the items that the node has stored, or would store in a dry run.
 #[derive(Default)]
@@ -104,7 +109,10 @@ async fn send_batches(
     send_lists(node, history, dry_run).await?;
     settle(node, false, dry_run).await?;
 
-    let mut batch = Batch::new(EVENT_BATCH);
+    let mut batch = Batch::new(BatchLimit {
+        items: EVENTS_MIN,
+        ..EVENT_BATCH
+    });
     let total = steps.len();
     let progress = ProgressLine;
     let as_request = |events| request::ImportEvents { events, dry_run };
@@ -112,9 +120,12 @@ async fn send_batches(
     for (done, events) in steps.enumerate() {
         for event in events.map_err(failure)? {
             counts.note(&event);
-            let bytes = event_bytes(&event);
+            let bytes = event_bytes(&event)?;
             if let Some(full) = batch.push(event, bytes) {
+                let sent = full.len();
+                let began = Instant::now();
                 counts.messages.add(node.control(as_request(full)).await?);
+                batch.limit.items = next_batch_events(sent, began.elapsed());
                 progress.show(&format!("{activity}: {}%", done * 100 / total));
             }
         }
@@ -138,7 +149,7 @@ async fn send_lists(
     let mut batch = Batch::new(LIST_BATCH);
     for listing in &history.listings {
         let members = listing.members.as_ref().map_or(0, BTreeSet::len);
-        let bytes = EVENT_BYTES + members * MEMBER_BYTES + listing.other_rooms.len() * NAME_BYTES;
+        let bytes = LISTING_BYTES + members * MEMBER_BYTES + listing.other_rooms.len() * NAME_BYTES;
         if let Some(rooms) = batch.push(listing.clone(), bytes) {
             node.control(request::ImportRooms { rooms, dry_run })
                 .await?;
@@ -213,13 +224,15 @@ impl<T> Batch<T> {
     }
 }
 
-fn event_bytes(event: &ImportedEvent) -> usize {
-    let text = match &event.body {
-        Body::Message { text, .. } | Body::Edit { text, .. } => text.as_str(),
-        Body::Topic { topic } => topic,
-        Body::Delete { .. } | Body::React { .. } => "",
-    };
-    EVENT_BYTES + text.len() * ESCAPED_BYTES
+/// Returns the bytes of the event in a request, with its comma.
+fn event_bytes(event: &ImportedEvent) -> Result<usize, ImportError> {
+    Ok(serde_json::to_vec(event).map_err(failure)?.len() + 1)
+}
+
+/// Returns how many events the node stores within [`BATCH_TIME`], at the speed of the last batch.
+fn next_batch_events(sent: usize, took: Duration) -> usize {
+    let events = sent as f64 * BATCH_TIME.div_duration_f64(took);
+    (events as usize).clamp(EVENTS_MIN, EVENT_BATCH.items)
 }
 
 fn person_bytes(person: &ImportedPerson) -> usize {
@@ -256,5 +269,14 @@ mod tests {
         let mut split: Vec<_> = sizes.filter_map(|size| batch.push(size, size)).collect();
         split.push(batch.items);
         assert_eq!(split, [&[1, 1, 1][..], &[1, 9], &[1], &[11]]);
+    }
+
+    #[test]
+    fn batches_are_large_unless_the_node_is_slow() {
+        let after = |sent, seconds| next_batch_events(sent, Duration::from_secs(seconds));
+        assert_eq!(after(1_024, 0), 16_384);
+        assert_eq!(after(16_384, 2), 16_384);
+        assert_eq!(after(16_384, 40), 4_096);
+        assert_eq!(after(1_024, 30), 1_024);
     }
 }

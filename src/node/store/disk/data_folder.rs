@@ -50,11 +50,15 @@ impl FolderLock {
 
     /// Keeps the reserve while the store is open, unless the running node needs that space.
     pub(crate) fn keep_reserve_if_room(&self) {
-        let free =
-            rustix::fs::statvfs(&self.dir).map(|disk| disk.f_bavail.saturating_mul(disk.f_frsize));
-        if free.is_ok_and(|free| free >= 2 * RESERVE_BYTES as u64) {
+        if self.has_free(2 * RESERVE_BYTES as u64) {
             self.write_reserve();
         }
+    }
+
+    /// Returns whether the folder's disk has so many free bytes.
+    pub(crate) fn has_free(&self, bytes: u64) -> bool {
+        rustix::fs::statvfs(&self.dir)
+            .is_ok_and(|disk| disk.f_bavail.saturating_mul(disk.f_frsize) >= bytes)
     }
 
     fn write_reserve(&self) {

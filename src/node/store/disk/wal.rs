@@ -35,6 +35,9 @@ const RESTART_AT_PAGES: i64 = 3 * 1024;
 /// restart. Once the write-ahead log has this many pages, the writer instead waits for the thread to finish.
 const WAIT_AT_PAGES: i64 = 2 * RESTART_AT_PAGES;
 
+/// If the thread does not keep up with large commits, the writer restarts the write-ahead log at this many pages (64 MiB).
+const LARGE_COMMITS_PAGES_MAX: i64 = 16 * 1024;
+
 /// Time until the writer's next attempt to restart the write-ahead log, after a reader has blocked the restart. Each
 /// attempt can delay all writes by 250 ms.
 const RESTART_PAUSE: Duration = Duration::from_secs(1);
@@ -229,7 +232,7 @@ impl Checkpointer {
             Ok(copying) if is_urgent || left.total - left.copied <= WRITER_COPIES_PAGES => copying,
             Err(_) if is_urgent => lock(&self.copy_lock),
             Ok(_) | Err(_) => {
-                let _ = self.wake.as_ref().map(|wake| wake.try_send(()));
+                self.wake_thread();
                 return Err(StoreError::Busy);
             }
         };
@@ -282,6 +285,23 @@ impl Checkpointer {
         copy().map_err(|error| StoreError::Unavailable(error.to_string()))
     }
 
+    /// Like [`Checkpointer::after_commit`], but lets the thread copy the pages, so that people's messages do not wait for
+    /// that. Once all are copied, SQLite begins the write-ahead log anew by itself.
+    pub(crate) fn after_large_commit(&mut self, conn: &Connection) -> Result<(), StoreError> {
+        if checkpoint(conn, "NOOP")?.total >= LARGE_COMMITS_PAGES_MAX {
+            return self.after_commit(conn, CHECK_EVERY_EVENTS);
+        }
+        self.wake_thread();
+        Ok(())
+    }
+
+    fn wake_thread(&self) {
+        if let Some(wake) = &self.wake {
+            // If the channel is full, the thread is already awake.
+            let _ = wake.try_send(());
+        }
+    }
+
     /// Starts a checkpoint if the write-ahead log is too long. Checks the length only every `CHECK_EVERY_EVENTS` events
     /// or `CHECK_EVERY_COMMITS` transactions. The writer calls this after each transaction, with its own connection.
     pub(crate) fn after_commit(
@@ -315,11 +335,8 @@ impl Checkpointer {
                 });
                 return Ok(());
             }
-            if pages.total - pages.copied >= COPY_AT_PAGES
-                && let Some(wake) = &self.wake
-            {
-                // If the channel is full, the thread is already awake.
-                let _ = wake.try_send(());
+            if pages.total - pages.copied >= COPY_AT_PAGES {
+                self.wake_thread();
             }
             Ok(())
         })

@@ -23,8 +23,13 @@ use crate::support::injected_faults::{InjectedFault, is_injected};
 
 /// Once this many events have accumulated in memory, the next commits start to flush their positions to the table
 /// `identity`. The value bounds the startup time, because a starting node must reread all unflushed events. That is at
-/// most 1.5 times this number plus one transaction, and takes some tens of milliseconds.
+/// most 1.5 times this number plus one transaction, and takes some tens of milliseconds. Only a kill during an import
+/// leaves more.
 const FLUSH_AT_EVENTS: usize = 4 * 1024;
+
+/// The events of an import's large steps start a flush only from this number on, because each flush of hashed nonces writes
+/// nearly the whole table. The writer and each reader need about 8 MiB for so many positions.
+const POSTPONED_EVENTS_MAX: usize = 64 * 1024;
 
 /// During a flush, which moves positions from memory to the table, each commit writes at least this many positions.
 /// This takes 0.05 ms. A commit that adds n events writes at least 2n positions, so that the backlog shrinks with each
@@ -35,7 +40,7 @@ const FLUSH_BATCH_MIN: usize = 32;
 const FLUSH_BATCHES_MAX: usize = 128;
 
 /// Number of positions written by a transaction that only flushes. Such transactions run when the store opens or
-/// closes.
+/// closes, and after an import.
 const IDLE_FLUSH_BATCH: usize = 1024;
 
 /// The room of a message, and the message's position in the log.
@@ -65,6 +70,8 @@ struct PositionCache {
     seen: HashMap<Oid, i64>,
     /// Number of events whose messages may still be missing in the table `identity`.
     unflushed: usize,
+    /// Number of unflushed events that count only towards [`POSTPONED_EVENTS_MAX`].
+    postponed: usize,
     /// Number of events that the open transaction has appended so far.
     added: usize,
     flush: Option<Flush>,
@@ -146,12 +153,23 @@ impl MessagePositions {
         // Enlarges the batch if the backlog is large. A backlog builds up after failed transactions, because each
         // failure restarts the flush.
         let slice = slice.max(state.unflushed / FLUSH_BATCHES_MAX);
-        if state.damage.is_none()
-            && (state.flush.is_some() || state.unflushed >= self.flush_at.get())
-        {
+        let is_due = state.unflushed >= state.postponed + self.flush_at.get()
+            || state.postponed >= POSTPONED_EVENTS_MAX;
+        if state.damage.is_none() && (state.flush.is_some() || is_due) {
             state.flush_batch(conn, slice)?;
         }
         Ok(())
+    }
+
+    /// Lets so many of the events that the writer has just appended wait longer for their flush.
+    pub(crate) fn postpone_flush(&self, events: usize) {
+        self.state.borrow_mut().postponed += events;
+    }
+
+    /// Like [`MessagePositions::flush_rest`], but only while enough postponed events for a flush are left.
+    pub(crate) fn flush_postponed(&self, conn: &Connection) -> Result<bool, StoreError> {
+        let is_due = self.state.borrow().postponed >= self.flush_at.get();
+        Ok(is_due && self.flush_rest(conn)?)
     }
 
     /// Returns whether enough message positions have accumulated in memory for a flush to the table to be due.
@@ -338,6 +356,7 @@ impl PositionCache {
             usize::try_from(seen - identified).unwrap_or(0)
         });
         self.unflushed = behind.sum();
+        self.postponed = self.postponed.min(self.unflushed);
         Ok(())
     }
 }

@@ -92,6 +92,29 @@ impl Drop for SmallDisk {
 }
 
 #[tokio::test]
+async fn an_import_takes_small_steps_on_a_disk_with_little_space() {
+    let Some(disk) = SmallDisk::mount(64) else {
+        return;
+    };
+    let mut node = TestStore::at(tempfile::tempdir_in(disk.0.path()).unwrap(), "n1");
+    node.store.ingest_in_steps(imported(2_500)).await.unwrap();
+    let commits = std::iter::from_fn(|| node.commits.try_next());
+    let sizes = Vec::from_iter(commits.map(|events| events.len()));
+    assert_eq!(sizes, [1_024, 1_024, 452]);
+}
+
+#[tokio::test]
+async fn a_step_that_does_not_fit_stores_nothing_and_can_be_repeated() {
+    let mut node = TestStore::start("n1");
+    node.limit_pages(Some(40)).await.unwrap();
+    let refused = node.store.ingest_in_steps(imported(3_000)).await;
+    assert!(matches!(refused, Err(StoreError::Unavailable(_))));
+    assert_eq!(node.committed().len(), 0);
+    node.limit_pages(None).await.unwrap();
+    assert_eq!(node.store.ingest_in_steps(imported(3_000)).await, Ok(3_000));
+}
+
+#[tokio::test]
 async fn the_store_recovers_from_a_full_file_system_without_a_restart() {
     let Some(disk) = SmallDisk::mount(4) else {
         return;

@@ -6,6 +6,7 @@ mod data_folder;
 mod disk_limits;
 mod erasing;
 mod expiry;
+mod large_steps;
 mod marks;
 mod mention_index;
 mod merging;
@@ -154,6 +155,24 @@ impl TestStore {
         });
         events.unwrap()
     }
+}
+
+/// Returns the first messages of an import's log.
+fn imported(count: u64) -> Vec<Arc<Event>> {
+    let origin = Origin::of_import(&uid(BOB));
+    let event = |seq: u64| {
+        Arc::new(Event {
+            origin: origin.clone(),
+            seq,
+            ts: START - Duration::from_hours(1) + Duration::from_millis(seq),
+            room: lobby(),
+            uid: uid(BOB),
+            name: UserName::parse("bob").unwrap(),
+            nonce: Nonce::parse(&format!("old{seq}")).unwrap(),
+            body: message_body("imported"),
+        })
+    };
+    (1..=count).map(event).collect()
 }
 
 fn lobby() -> RoomKey {

@@ -5,6 +5,7 @@ pub(super) mod commit;
 pub(super) mod deferred_sync;
 pub(super) mod disk_watch;
 pub(super) mod expiry;
+pub(super) mod large_steps;
 pub(super) mod log;
 pub(super) mod merge;
 pub(super) mod registers;

@@ -18,6 +18,7 @@ use super::commit::{BeforeCommit, Committed, Ingested, NewEvent, WriteReceipt};
 use super::deferred_sync::Unsynced;
 use super::disk_watch::DiskWatch;
 use super::expiry::Expired;
+use super::large_steps::StoredStep;
 use super::log::{Appended, Log};
 use crate::store::day_index::DayIndex;
 use crate::store::disk::data_folder::FolderLock;
@@ -31,15 +32,15 @@ use crate::store::stats::Counters;
 /// Capacity of the writer's request queue. The writer usually works through a full queue in less than 100 ms.
 pub(crate) const QUEUE_MAX: usize = 8 * 1024;
 
-/// The writer adds no further request to a transaction that has this many events. It never splits a request, so
-/// a transaction can be larger.
-const BATCH_EVENTS_MAX: usize = 1024;
+/// The writer adds no further request to a transaction that has this many events. A transaction can be larger,
+/// because only the module `large_steps` splits a request.
+pub(super) const BATCH_EVENTS_MAX: usize = 1024;
 
 /// Maximum number of committed transactions that are queued for the task that publishes their events to users. If this
 /// queue is full, the writer blocks.
 pub(crate) const COMMITS_WAITING_MAX: usize = 64;
 
-type ReplySender<T> = oneshot::Sender<Result<T, StoreError>>;
+pub(super) type ReplySender<T> = oneshot::Sender<Result<T, StoreError>>;
 
 /// Receives the result of a request. The writer's thread calls this function, so the function must not block.
 pub(super) type ReplyCallback<T> = Box<dyn FnOnce(Result<T, StoreError>) + Send>;
@@ -52,6 +53,10 @@ pub(crate) enum WriteRequest {
         ReplySender<Vec<Result<WriteReceipt, StoreError>>>,
     ),
     Ingest(Vec<Arc<Event>>, Instant, ReplyCallback<Ingested>),
+    /// Stores the first of these events, or all of them.
+    IngestStep(Vec<Arc<Event>>, Instant, ReplySender<StoredStep>),
+    /// Writes some of the positions that large steps have left in memory. The answer says whether more may be left.
+    FlushPostponed(ReplySender<bool>),
     MergeSoft(Vec<SoftRow>, ReplySender<Vec<SoftRow>>),
     MergeReadMarkers(Vec<SoftRow>, ReplySender<Vec<SoftRow>>),
     SavePeerRevision(Origin, u64, ReplySender<()>),
@@ -83,9 +88,12 @@ impl WriteRequest {
                 rows.len()
             }
             WriteRequest::StoreFacts(facts, ..) => facts.len(),
+            // A step counts its events as it stores them.
+            WriteRequest::IngestStep(..) => 0,
             // These are much work, so no further request joins their transaction.
             WriteRequest::Expire(..)
             | WriteRequest::UndoImport(..)
+            | WriteRequest::FlushPostponed(_)
             | WriteRequest::Erase(..)
             | WriteRequest::Wipe(..)
             | WriteRequest::ClearWal(..) => BATCH_EVENTS_MAX,
@@ -97,6 +105,17 @@ impl WriteRequest {
             #[cfg(test)]
             WriteRequest::LimitPages(..) => 1,
         }
+    }
+
+    /// Returns whether the answer can wait for the end of a large step. These requests come all the time during an import.
+    fn can_wait(&self) -> bool {
+        matches!(
+            self,
+            WriteRequest::IngestStep(..)
+                | WriteRequest::Erase(..)
+                | WriteRequest::Probe(_)
+                | WriteRequest::SavePeerRevision(..)
+        )
     }
 }
 
@@ -149,16 +168,19 @@ type CommitCallback = Box<dyn FnOnce(Result<(), StoreError>) + Send>;
 
 /// A transaction in progress.
 #[derive(Default)]
-struct Batch {
+pub(super) struct Batch {
     /// The events that the transaction has appended so far.
-    events: Vec<Committed>,
+    pub(super) events: Vec<Committed>,
     callbacks: Vec<CommitCallback>,
-    received: Vec<Instant>,
+    pub(super) received: Vec<Instant>,
     /// The first error that makes the whole transaction fail. The writer then rolls the transaction back, and answers
     /// all its requests with an error.
-    error: Option<StoreError>,
+    pub(super) error: Option<StoreError>,
     /// The approximate number of events and rows.
-    weight: usize,
+    pub(super) weight: usize,
+    /// Whether one of the requests cannot wait for a large step.
+    pub(super) is_awaited: bool,
+    pub(super) has_large_step: bool,
     /// Whether the commit makes no fsync.
     is_deferred: bool,
     is_probe: bool,
@@ -201,8 +223,7 @@ impl Writer {
     fn execute_waiting(&mut self, first: WriteRequest) -> Batch {
         let disk = lock(&self.shared.disk).state(Instant::now());
         lock(&self.shared.disk).begin(Instant::now());
-        // A request that meets damage fails its whole transaction, so in a damaged store each gets its own.
-        let is_intact = self.shared.counters.damage.alarm().is_none();
+        let is_intact = self.is_intact();
         let is_marker =
             |request: &WriteRequest| matches!(request, WriteRequest::MergeReadMarkers(..));
         // SQLite has to know before the transaction whether to sync it.
@@ -224,15 +245,25 @@ impl Writer {
         for request in taken {
             self.execute(request, &mut batch);
         }
-        while is_intact
-            && !is_deferred
-            && batch.weight < BATCH_EVENTS_MAX
+        if is_intact && !is_deferred {
+            self.execute_queued(&mut batch, BATCH_EVENTS_MAX);
+        }
+        batch
+    }
+
+    /// Executes the requests in the queue, until the transaction has this weight.
+    pub(super) fn execute_queued(&mut self, batch: &mut Batch, weight_max: usize) {
+        while batch.weight < weight_max
             && batch.close.is_none()
             && let Ok(request) = self.requests.try_recv()
         {
-            self.execute(request, &mut batch);
+            self.execute(request, batch);
         }
-        batch
+    }
+
+    /// A request that meets damage fails its whole transaction, so in a damaged store each gets its own.
+    pub(super) fn is_intact(&self) -> bool {
+        self.shared.counters.damage.alarm().is_none()
     }
 
     pub(super) fn run_transaction(&mut self, first: WriteRequest) -> Option<oneshot::Sender<()>> {
@@ -275,10 +306,13 @@ impl Writer {
             if !batch.is_deferred {
                 self.unclean.note_sync();
             }
-            if let Err(error) = self
-                .checkpoints
-                .after_commit(&self.log.conn, batch.weight as u64)
-            {
+            let conn = &self.log.conn;
+            let checked = if batch.has_large_step {
+                self.checkpoints.after_large_commit(conn)
+            } else {
+                self.checkpoints.after_commit(conn, batch.weight as u64)
+            };
+            if let Err(error) = checked {
                 tracing::warn!(%error, "the store cannot keep its write-ahead log short");
                 self.note_outcome(batch.is_deferred, true);
             }
@@ -366,6 +400,7 @@ impl Writer {
         let log = &mut self.log;
         let on_progress = &|| lock(&self.shared.disk).note_progress(Instant::now());
         batch.weight += request.event_count();
+        batch.is_awaited |= !request.can_wait();
         match request {
             WriteRequest::Submit(event, at, reply) => {
                 batch.received.push(at);
@@ -391,6 +426,14 @@ impl Writer {
                             .map(|event| committed_event(event, false, at)),
                     );
                     Ok(Ok(report))
+                });
+            }
+            WriteRequest::IngestStep(events, at, reply) => {
+                self.ingest_step(events, at, reply, batch);
+            }
+            WriteRequest::FlushPostponed(reply) => {
+                batch.run(reply, |_| {
+                    log.message_positions.flush_postponed(&log.conn).map(Ok)
                 });
             }
             WriteRequest::MergeSoft(rows, reply) | WriteRequest::MergeReadMarkers(rows, reply) => {
@@ -463,7 +506,7 @@ impl Batch {
     /// Runs one request within the transaction, unless the transaction has already failed. The requester gets the
     /// answer after the commit. If `work` returns `Err(_)`, the whole transaction fails. If it returns `Ok(Err(_))`,
     /// only this request fails.
-    fn run<T: Send + 'static>(
+    pub(super) fn run<T: Send + 'static>(
         &mut self,
         reply: ReplySender<T>,
         work: impl FnOnce(&mut Vec<Committed>) -> Result<Result<T, StoreError>, StoreError>,
@@ -534,7 +577,11 @@ pub(super) fn probe(log: &Log) -> Result<(), StoreError> {
     erasing::set_meta_number(&log.conn, key, 1 - erasing::meta_number(&log.conn, key)?)
 }
 
-fn committed_event((event, outcome): Appended, local: bool, received_at: Instant) -> Committed {
+pub(super) fn committed_event(
+    (event, outcome): Appended,
+    local: bool,
+    received_at: Instant,
+) -> Committed {
     Committed {
         event,
         outcome,

@@ -108,6 +108,9 @@ impl ImportState {
         has_messages: bool,
         dry_run: bool,
     ) -> Result<Option<ImportReport>, Refusal> {
+        if has_messages && !dry_run {
+            shared.store.finish_steps().await;
+        }
         if has_messages
             && !self
                 .vanished
@@ -177,7 +180,7 @@ impl ImportLog {
         let count = events.len();
         self.check(shared, &origin)?;
         let events = Vec::from_iter(events.into_iter().map(|event| self.place(&origin, event)));
-        if shared.store.ingest(events).await?.stored != count {
+        if shared.store.ingest_in_steps(events).await? != count {
             return Err(Refusal::new(
                 ErrorCode::Internal,
                 "the store has skipped events; import again",
