@@ -136,13 +136,24 @@ impl Reader {
              WHERE rid = ?1 AND oid = ?2 AND seq > ?3 AND seq <= ?4 AND kind = {MESSAGE} ORDER BY seq LIMIT 1"
         ))?;
         let rid = self.rid(room)?;
-        let mut times = Vec::new();
+        let mut logs = Vec::new();
         for (origin, to) in up_to.iter() {
-            let oid = self.interner().oid(self.conn(), origin)?;
-            let span = (rid, oid, read.get(origin) as i64, to as i64);
-            times.extend(select.query_row(span, |row| row.get(0)).optional()?.map(Ts));
+            if let Some(oid) = self.interner().oid(self.conn(), origin)? {
+                logs.push((self.log_start(oid)?, oid, read.get(origin), to));
+            }
         }
-        Ok(times.into_iter().min())
+        // The logs of a node's boots follow each other, so the first few decide.
+        logs.sort_unstable();
+        let mut first = None;
+        for (start, oid, from, to) in logs {
+            if first.is_some_and(|first| first <= start) {
+                break;
+            }
+            let span = (rid, oid, from as i64, to as i64);
+            let found = select.query_row(span, |row| row.get(0)).optional()?;
+            first = first.into_iter().chain(found.map(Ts)).min();
+        }
+        Ok(first)
     }
 
     /// Returns the ids of the room's replies of this time.

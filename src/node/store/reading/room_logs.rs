@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use chat_protocol::{RoomKey, Seq, VersionVector};
+use chat_protocol::{RoomKey, Seq, Ts, VersionVector};
 use rusqlite::OptionalExtension;
 
 use super::reader::Reader;
@@ -27,6 +27,8 @@ pub(super) struct RoomLogs {
     /// The vector of the last call, and its entries that go beyond `known`.
     held: Arc<VersionVector>,
     grown: Vec<(Oid, Seq)>,
+    /// The time of each log's first event.
+    starts: HashMap<Oid, Ts>,
 }
 
 impl Reader {
@@ -62,6 +64,20 @@ impl Reader {
         let mut ends = cache.rooms.get(&rid).cloned().unwrap_or_default();
         ends.extend(&cache.grown);
         Ok(ends)
+    }
+
+    /// Returns a time before which the log has no event. Times rise with `seq`, except in the log of an import.
+    pub(super) fn log_start(&self, oid: Oid) -> Result<Ts, StoreError> {
+        let starts = &mut self.room_logs.borrow_mut().starts;
+        if let Some(start) = starts.get(&oid) {
+            return Ok(*start);
+        }
+        let start = self
+            .conn()
+            .prepare_cached("SELECT ts FROM events WHERE oid = ?1 AND seq = 1")?
+            .query_row([oid], |row| row.get(0))
+            .optional()?;
+        Ok(*starts.entry(oid).or_insert(Ts(start.unwrap_or(0))))
     }
 
     /// Returns the entries of the known logs, sorted.

@@ -42,3 +42,20 @@ async fn logs_that_are_read_need_no_query_and_a_late_message_in_an_old_log_is_un
     node.store.ingest(cut_off.log()).await.unwrap();
     assert_eq!(node.unread_after(&marker), (1, Some(late.ts)));
 }
+
+#[tokio::test]
+async fn the_first_unread_message_is_found_in_a_log_that_has_begun_later() {
+    let mut node = TestStore::start("n1");
+    let mut other = TestStore::start("n2");
+    let read = node.send("read").await.place;
+    other.store.ingest(node.log()).await.unwrap();
+    let first = other.send("first").await.place;
+    let mut from_other = other.log();
+    from_other.retain(|event| event.origin == first.origin);
+    node.store.ingest(from_other).await.unwrap();
+    node.send("second").await;
+    node.store.begin_new_origin().await.unwrap();
+    node.send("third").await;
+    let marker = VersionVector::from_iter([(read.origin, read.seq)]);
+    assert_eq!(node.unread_after(&marker), (3, Some(first.ts)));
+}
