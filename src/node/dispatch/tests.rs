@@ -2,6 +2,7 @@
 
 mod bookkeeping;
 mod calendars;
+mod created_rooms;
 mod forms;
 mod grown_chat;
 mod incidents;

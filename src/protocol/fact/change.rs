@@ -218,7 +218,7 @@ pub enum Change {
     },
 
     // Rooms.
-    /// An administrator has created this open room, so it stays even if nobody uses it.
+    /// The author has created this open room. If they did so as an administrator, it stays even if nobody uses it.
     RoomCreated {
         room: RoomName,
     },

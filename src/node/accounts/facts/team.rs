@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use chat_protocol::fact::{Change, Fact, Rank, TicketId};
+use chat_protocol::fact::{Author, Change, Fact, Rank, TicketId};
 use chat_protocol::requests::restore::Restore;
 use chat_protocol::{Origin, RoomName, Seq, Ts};
 
@@ -16,6 +16,7 @@ pub(crate) struct Team {
     /// The name that somebody has set; empty if they have removed it.
     set_name: Option<String>,
     pub rooms: Vec<RoomName>,
+    /// The rooms that were created in the administration. They stay even if nobody uses them.
     pub created_rooms: std::collections::BTreeSet<RoomName>,
     /// Whether an owner has finished setting the team up.
     pub is_welcomed: bool,
@@ -65,7 +66,11 @@ impl Team {
                 Change::TrialStarted {} => team.began_as_trial = true,
                 Change::OfflineCopies { on } => team.forbids_offline_copies = !on,
                 Change::Restored(restore) => team.restores.push(restore.clone()),
-                Change::RoomCreated { room } => _ = team.created_rooms.insert(room.clone()),
+                Change::RoomCreated { room }
+                    if !matches!(decision.fact.by, Author::Self_ { .. }) =>
+                {
+                    team.created_rooms.insert(room.clone());
+                }
                 _ => {}
             }
         }

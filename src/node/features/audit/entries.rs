@@ -187,7 +187,7 @@ fn code_of(fact: &Fact, change: &Change) -> Option<String> {
 }
 
 /// Returns whether the chat's administrators see the change in the audit log. They always see apps' tokens, and the
-/// change that makes a room private. They do not see other changes in private rooms, or users' changes to their own
+/// changes that create an open room or make it private. They do not see other changes in private rooms, or users' changes to their own
 /// accounts. They see the use and the end of each of the `tickets`, whoever has revoked it.
 fn is_about_chat(shared: &Shared, fact: &Fact, change: &Change, tickets: &Tickets<'_>) -> bool {
     let uses_ticket = |change: &Change| matches!(change, Change::TicketUsed { .. });
@@ -204,7 +204,8 @@ fn is_about_chat(shared: &Shared, fact: &Fact, change: &Change, tickets: &Ticket
         }
         // No feature has asked for the floor, which every chat has.
         Change::VersionRequired(_) => !fact.why.is_empty(),
-        Change::RoomClosed { .. }
+        Change::RoomCreated { .. }
+        | Change::RoomClosed { .. }
         | Change::App { .. }
         | Change::SignOnUnlinked { .. }
         | Change::SecondFactor { .. }

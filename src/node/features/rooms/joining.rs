@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
+use chat_protocol::fact::{Author, Change};
 use chat_protocol::limits::{HISTORY_DEFAULT, HISTORY_MAX, ROOM_USERS_LISTED, SESSION_ROOMS_MAX};
 use chat_protocol::register::{Register, Switch};
 use chat_protocol::server::{self, Message, MessageUpdate, UserInfo};
 use chat_protocol::{
-    ErrorCode, Refusal, RoomKey, RoomName, RoomRef, ServerFrame, Uid, VersionVector, answer,
-    request,
+    ErrorCode, FIRST_ROOM, Refusal, RoomKey, RoomName, RoomRef, ServerFrame, Uid, VersionVector,
+    answer, request,
 };
 
 use super::managers::appoint_manager;
@@ -279,7 +280,23 @@ async fn load_room(
         // counts as the room's creator.
         room.created = !shared.remember_rows(rows).await.is_empty();
     }
+    if room.created {
+        audit_creation(shared, &context.user.uid, name).await;
+    }
     Ok(room)
+}
+
+/// Tells the audit log who has created an open room. A failure is only logged, because joining must work on a full disk.
+pub(super) async fn audit_creation(shared: &Shared, uid: &Uid, room: &RoomName) {
+    let is_guest = shared.accounts.read(|accounts| accounts.is_guest(uid));
+    if is_guest || room.as_str() == FIRST_ROOM || shared.access().is_private(room) {
+        return;
+    }
+    let by = Author::Self_ { uid: uid.clone() };
+    let changes = vec![Change::RoomCreated { room: room.clone() }];
+    if let Err(error) = shared.decide(by, "", changes).await {
+        tracing::warn!(%uid, %room, %error, "the audit log lacks the creation of a room");
+    }
 }
 
 /// Creates an open room, unless it exists.

@@ -6,7 +6,7 @@ use chat_protocol::request::{self, SetExternal};
 use chat_protocol::{Refusal, RoomName, RoomRef, Uid};
 
 use crate::features::people;
-use crate::features::rooms::joining::create_room;
+use crate::features::rooms::joining::{audit_creation, create_room};
 use crate::features::rooms::landing::add_to_rooms;
 use crate::features::rooms::{members, private_rooms, rename_and_archive};
 use crate::handler::admin::{Admin, Attempt, Outcome, invalid, line_with, report, unchanged};
@@ -48,6 +48,8 @@ pub(crate) async fn create(attempt: &Attempt<'_>, room: RoomRef) -> Outcome {
                         vec![Change::RoomCreated { room: name.clone() }],
                     )
                     .await?;
+            } else if let Some(uid) = actor.uid() {
+                audit_creation(shared, uid, &name).await;
             }
             name
         }
