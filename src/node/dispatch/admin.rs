@@ -171,7 +171,7 @@ async fn run(attempt: &Attempt<'_>, action: Action) -> Outcome {
         Action::Uncover { name, number } => rotations::covers::remove(attempt, &name, &number).await,
         Action::CalendarLink { replace } => calendar_link::show(attempt, replace).await,
 
-        Action::AcknowledgePage { id } => page_actions::acknowledge(attempt, &id).await,
+        Action::AcknowledgePage { id, deferred_at } => page_actions::acknowledge(attempt, &id, &deferred_at).await,
         Action::SnoozePage { id, until } => page_actions::snooze(attempt, &id, &until).await,
         Action::HandOverPage { id, person } => page_actions::hand_over(attempt, &id, &person).await,
         Action::ResolvePage { id } => page_actions::resolve(attempt, &id).await,

@@ -59,7 +59,8 @@ pub enum Action {
     /// Shows the user's own calendar link, and creates it if there is none.
     CalendarLink { #[serde(default)] replace: bool },
 
-    AcknowledgePage { id: String },
+    /// `deferred_at` is the field of the request `acknowledge`, as a text.
+    AcknowledgePage { id: String, #[serde(default)] deferred_at: String },
     SnoozePage { id: String, until: String },
     HandOverPage { id: String, person: String },
     ResolvePage { id: String },

@@ -218,6 +218,24 @@ async fn only_the_people_of_a_conversation_find_its_page() {
 }
 
 #[tokio::test]
+async fn a_form_from_before_a_snooze_does_not_acknowledge_the_page() {
+    let mut team = SmallTeam::start().await;
+    let id = page(&mut team, "ShopDown").await;
+    let row = team
+        .ask("cleo", &format!(r#"admin_item "list":"pages","id":{id}"#))
+        .await;
+    for label in ["Snooze", "Acknowledge"] {
+        let mut forms = row["actions"].as_array().unwrap().iter();
+        let change = &forms.find(|form| form["label"] == label).unwrap()["change"];
+        team.ask("cleo", &format!(r#"admin_change "change":{change}"#))
+            .await;
+    }
+    let states = column(&list(&mut team, "cleo", "").await, "state");
+    assert_eq!(states, [json!("snoozed")]);
+    team.stop().await;
+}
+
+#[tokio::test]
 async fn each_form_of_a_row_does_what_its_label_says() {
     let mut team = SmallTeam::start().await;
     let id = page(&mut team, "ShopDown").await;

@@ -2,7 +2,8 @@
 
 use chat_protocol::admin::FieldKind::{Person, Text};
 use chat_protocol::admin::{Action, Form};
-use chat_protocol::{Refusal, Uid, request};
+use chat_protocol::requests::NEVER_DEFERRED;
+use chat_protocol::{Refusal, Ts, Uid, request};
 
 use super::page_list::{find, viewer};
 use crate::features::paging::pages::UrgentState;
@@ -15,10 +16,13 @@ pub(super) fn forms(admin: &Admin<'_>, viewer: &Uid, page: &UrgentState) -> Vec<
     let mut forms = Vec::new();
     if page.responders.may_acknowledge.contains(viewer) {
         if page.acknowledged_by.is_none() {
-            forms.push(Form::new(
-                "Acknowledge",
-                &Action::AcknowledgePage { id: id() },
-            ));
+            let deferral = page.wait.deferral();
+            let deferred_at = deferral.map_or(NEVER_DEFERRED, |deferral| deferral.at);
+            let acknowledge = Action::AcknowledgePage {
+                id: id(),
+                deferred_at: deferred_at.0.to_string(),
+            };
+            forms.push(Form::new("Acknowledge", &acknowledge));
         }
         let snooze = Action::SnoozePage {
             id: id(),
@@ -55,17 +59,15 @@ pub(super) fn forms(admin: &Admin<'_>, viewer: &Uid, page: &UrgentState) -> Vec<
     forms
 }
 
-pub(crate) async fn acknowledge(attempt: &Attempt<'_>, id: &str) -> Outcome {
+pub(crate) async fn acknowledge(attempt: &Attempt<'_>, id: &str, deferred_at: &str) -> Outcome {
     let id = Some(find(attempt.admin, id).await?.page.id);
-    acknowledging::acknowledge(
-        session(attempt)?,
-        request::Acknowledge {
-            id,
-            deferred_at: None,
-        },
-    )
-    .await
-    .map_err(refusal)?;
+    let deferred_at = (!deferred_at.is_empty())
+        .then(|| deferred_at.parse().map(Ts))
+        .transpose()
+        .map_err(|_| invalid("deferred_at is a time in microseconds"))?;
+    acknowledging::acknowledge(session(attempt)?, request::Acknowledge { id, deferred_at })
+        .await
+        .map_err(refusal)?;
     Ok(report("Acknowledged the page."))
 }
 
