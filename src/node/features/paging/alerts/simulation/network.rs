@@ -1,6 +1,7 @@
 //! Replication. A node's events, facts and rows travel separately, each in their order.
 
 use std::rc::Rc;
+use std::time::Duration;
 
 use chat_protocol::Ts;
 use chat_protocol::soft::SoftRow;
@@ -16,6 +17,9 @@ pub enum Lane {
     Facts,
     Rows,
 }
+
+/// Without faults, registers reach the other nodes within this time.
+pub const ROWS_DELAY_MAX: Duration = Duration::from_secs(2);
 
 pub const LANES: [Lane; 3] = [Lane::Events, Lane::Facts, Lane::Rows];
 
@@ -71,7 +75,7 @@ impl World {
                 MessageWrite::Begin { .. } | MessageWrite::Defer(_) | MessageWrite::Resolve,
             ) => (Lane::Facts, 10..20),
             Write::Message(..) => (Lane::Events, 1..5),
-            Write::Rows(_) => (Lane::Rows, 20..2_000),
+            Write::Rows(_) => (Lane::Rows, 20..ROWS_DELAY_MAX.as_millis() as u64),
         };
         self.trace(Some(monitor), || {
             format!("n{from} writes {}", describe_write(&write))

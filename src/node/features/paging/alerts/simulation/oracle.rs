@@ -10,6 +10,7 @@ use chat_protocol::{Nonce, Ts};
 
 use super::disk::StoredGroup;
 use super::monitors::{Monitor, url_key};
+use super::network::ROWS_DELAY_MAX;
 use super::people::PEOPLE;
 use super::timeline::{Answer, News, Says, Timeline};
 use super::world::{NODES, World};
@@ -370,7 +371,8 @@ impl History {
                     .is_some_and(|(_, paged)| paged == person)
             })
             .count();
-        let resolved = Vec::from_iter(self.actions_on(alert, person, false));
+        let mut resolved = Vec::from_iter(self.actions_on(alert, person, false));
+        resolved.extend(self.resolutions_beside(alert, person));
         let reasons = alert.reasons_to_page(person, &resolved);
         if pages > reasons {
             let key = alert.key.as_str();
@@ -380,6 +382,21 @@ impl History {
             ));
         }
         Ok(())
+    }
+
+    /// Returns when the person has resolved a page of other alerts, just after a report of this one. Those page again, and
+    /// their message also takes this alert if its record has not reached that node yet.
+    fn resolutions_beside(&self, alert: &Timeline, person: usize) -> impl Iterator<Item = Ts> {
+        let of_alert = Vec::from_iter(self.actions_on(alert, person, false));
+        let resolutions = self
+            .actions
+            .iter()
+            .filter(move |action| action.person == person && !action.is_acknowledgement);
+        resolutions.map(|action| action.at).filter(move |at| {
+            let is_just_before =
+                |news: &News| news.arrived <= *at && at.since(news.arrived) < ROWS_DELAY_MAX;
+            !of_alert.contains(at) && alert.news.iter().any(is_just_before)
+        })
     }
 
     /// Returns when the person has acknowledged a page of the alert, or else when they have resolved one.
