@@ -43,7 +43,7 @@ pub(crate) async fn pause(
     let app = pausable(admin, name).map_err(attempt.in_field("name"))?;
     let matching = parse_matching(matching).map_err(attempt.in_field("matching"))?;
     if until.trim().eq_ignore_ascii_case("off") {
-        return end(admin, &app, &matching).await;
+        return end(attempt, &app, &matching).await;
     }
     let time = parse_period(attempt, from, until)?;
     let now = shared.now();
@@ -91,7 +91,8 @@ pub(crate) async fn pause(
 }
 
 /// Without `matching`, it ends all of the app's pauses, also planned ones.
-async fn end(admin: &Admin<'_>, app: &App, matching: &str) -> Outcome {
+async fn end(attempt: &Attempt<'_>, app: &App, matching: &str) -> Outcome {
+    let admin = attempt.admin;
     let now = admin.shared.now();
     let mut pauses = unfinished(admin);
     pauses.retain(|pause| {
@@ -104,6 +105,10 @@ async fn end(admin: &Admin<'_>, app: &App, matching: &str) -> Outcome {
             " with these words"
         };
         return Ok(unchanged(format!("{} has no pause{which}", app.name)));
+    }
+    if pauses.len() > 1 {
+        let all = Vec::from_iter(pauses.iter().map(|pause| note(admin, pause)));
+        attempt.confirm(&format!("End {} pauses", all.len()), &all.join("\n"))?;
     }
     for pause in &mut pauses {
         pause.from = pause.from.min(now);
@@ -255,6 +260,14 @@ fn describe(admin: &Admin<'_>, pause: &Pause) -> String {
     }
 }
 
+fn note(admin: &Admin<'_>, pause: &Pause) -> String {
+    let by = pause
+        .by
+        .as_ref()
+        .map_or_else(|| admin.creator(None), |uid| admin.person_label(uid));
+    format!("Paused by {by}: {}", describe(admin, pause))
+}
+
 fn alerts_of(app: &str, matching: &str) -> String {
     if matching.is_empty() {
         format!("Alerts of {app}")
@@ -268,13 +281,7 @@ pub(super) fn add_to(admin: &Admin<'_>, table: &mut Table) {
     let mut paused = Vec::new();
     for pause in unfinished(admin) {
         if let Some(app) = visible_app(admin, pause.app.clone()) {
-            let by = pause
-                .by
-                .as_ref()
-                .map_or_else(|| admin.creator(None), |uid| admin.person_label(uid));
-            table
-                .notes
-                .push(format!("Paused by {by}: {}", describe(admin, &pause)));
+            table.notes.push(note(admin, &pause));
             paused.push(app.name);
         }
     }
@@ -298,9 +305,11 @@ pub(super) fn add_to(admin: &Admin<'_>, table: &mut Table) {
     }
     if let Some(first) = paused.first() {
         let app = OneOf.field("name", "App").choices(paused.clone());
-        table
-            .actions
-            .push(Form::new("End pause", &action(first, "off")).with(app));
+        let words = Text
+            .field("matching", "Only the pause with these words")
+            .hint("Empty for all of the app's pauses");
+        let form = Form::new("End pause", &action(first, "off"));
+        table.actions.push(form.with(app).with(words));
     }
 }
 
