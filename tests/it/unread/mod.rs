@@ -4,3 +4,4 @@ mod counts;
 mod groups;
 mod mentions;
 mod model;
+mod pages;

@@ -8,7 +8,7 @@
 //! |---|---|
 //! | `read_marker`, `marks` | how far a user has read a room; marking messages as unread or read |
 //! | `counts`, `counter`, `folding` | the request `unread`, the count in one room, and which replies count there |
-//! | `mentions`, `messages` | the lists of mentions and of all unread messages |
+//! | `mentions`, `messages`, `open_lists` | the lists of mentions and of all unread messages; keeping the latter between its pages |
 //! | `followed_threads`, `thread_lists` | following and reading threads, and finding those of a user |
 //! | `mention_notices` | the job that tells people of mentions that their clients cannot see |
 //! | `receipts` | what an IRC client has received |
@@ -21,6 +21,7 @@ mod marks;
 mod mention_notices;
 mod mentions;
 mod messages;
+mod open_lists;
 mod read_marker;
 mod receipts;
 mod thread_lists;
@@ -35,6 +36,7 @@ pub(crate) use self::counter::Counter;
 pub(crate) use self::counts::{count_mentions, is_read_individually, with_counter};
 pub(crate) use self::marks::show_marks;
 pub(crate) use self::mention_notices::{MentionQueue, start_mention_notices};
+use self::open_lists::OpenLists;
 pub(crate) use self::read_marker::show_read;
 use self::receipts::Receipts;
 use crate::handler::routes;
@@ -46,6 +48,7 @@ const COUNTS_AT_ONCE: usize = 2;
 pub(crate) struct UnreadState {
     /// Lets only some of the store's readers count unread messages, so that joins and history never wait for counts.
     counting: ReadPlaces,
+    open_lists: Mutex<OpenLists>,
     receipts: Mutex<Receipts>,
 }
 
@@ -53,6 +56,7 @@ impl UnreadState {
     pub(crate) fn new() -> UnreadState {
         UnreadState {
             counting: ReadPlaces::new(COUNTS_AT_ONCE),
+            open_lists: Mutex::default(),
             receipts: Mutex::default(),
         }
     }
