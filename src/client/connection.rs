@@ -502,7 +502,8 @@ impl ClientTask {
             frame: ClientFrame::Quit {},
         };
         let goodbye = async {
-            if self.connection.write(&quit.encode()).await.is_ok() {
+            let is_written = self.connection.write(&quit.encode()).await.is_ok();
+            if is_written && self.machine.must_be_heard_out() {
                 // Waits for the node to close the connection, which it does after reading `quit`. If the client closed
                 // first, the node could miss the client's last frames.
                 while let ConnectionEvent::Bytes(_) = self.connection.next_event().await {}

@@ -7,7 +7,7 @@ use chat_protocol::limits::SERVER_LINE_BYTES_MAX;
 use chat_protocol::requests::{TypedRequest, decode_answer};
 use chat_protocol::server::Connect;
 use chat_protocol::stats::Stats;
-use chat_protocol::{ClientFrame, Request, ServerFrame};
+use chat_protocol::{ClientFrame, ServerFrame};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::time::timeout;
 
@@ -36,6 +36,21 @@ pub enum QueryError {
 }
 
 type NodeReader = BufReader<Reader>;
+
+/// A connection on which answers are still to come.
+pub struct Answers {
+    reader: NodeReader,
+    /// Dropping it would end the connection.
+    _writer: Writer,
+}
+
+impl Answers {
+    /// Returns the next answer, which is that to an `R`; `None` if it is a refusal, or does not come in time.
+    pub async fn next<R: TypedRequest>(&mut self, within: Duration) -> Option<R::Answer> {
+        let line = timeout(within, read_line(&mut self.reader)).await;
+        decode_answer(&line.ok()?.ok()?).ok()
+    }
+}
 
 /// Connects and returns the node's greeting.
 ///
@@ -83,20 +98,33 @@ async fn read_greeting(address: &str, machine: Option<&Route>) -> Result<Connect
 /// # Errors
 /// If nothing listens at `address`, if it is not a chat node or is too old, or if it does not respond in time.
 pub async fn stats(address: &str) -> Result<Stats, QueryError> {
-    let (mut reader, mut writer, greeting) = open(address, None).await?;
+    Ok(stats_before(address, Vec::new()).await?.0)
+}
+
+/// Like [`stats`], and sends more requests together with that one. Their answers follow in order.
+pub async fn stats_before(
+    address: &str,
+    requests: Vec<ClientFrame>,
+) -> Result<(Stats, Answers), QueryError> {
+    let (reader, mut writer, greeting) = open(address, None).await?;
     if greeting.node.is_empty() {
         return Err(std::io::Error::other(NO_NODE).into());
     }
     let question = async {
-        let frame = ClientFrame::Stats {
+        let stats = ClientFrame::Stats {
             every: None,
             node: None,
         };
-        let request = Request { re: None, frame };
-        writer.write_all(&request.encode()).await?;
+        let requests = std::iter::once(stats).chain(requests);
+        let lines = Vec::from_iter(requests.flat_map(|request| request.encode(None)));
+        writer.write_all(&lines).await?;
+        let mut answers = Answers {
+            reader,
+            _writer: writer,
+        };
         loop {
-            match read_frame(&mut reader).await? {
-                ServerFrame::Stats(stats) => return Ok(*stats),
+            match read_frame(&mut answers.reader).await? {
+                ServerFrame::Stats(stats) => return Ok((*stats, answers)),
                 ServerFrame::Error(error) if error.code.is_passing() => {
                     return Err(std::io::Error::other(error.message).into());
                 }

@@ -114,7 +114,9 @@ async fn examine(
         if !greeting.node.is_empty() {
             server.fitness = Fitness::Fit;
         }
-        if purpose != Purpose::Query {
+        if purpose == Purpose::SessionWithoutChoice && server.fitness == Fitness::Fit {
+            send(&mut server, request::Fitness {}).await?;
+        } else if purpose != Purpose::Query {
             ask(&mut server, request::Fitness {}).await?;
         }
         if purpose == Purpose::Session && server.fitness != Fitness::Fit && !is_bridge(address) {
@@ -137,9 +139,7 @@ async fn ask_nodes(server: &mut Candidate) -> io::Result<Vec<String>> {
 
 /// Returns the answer, or `None` after a refusal. Notes each `fitness` frame that it reads.
 async fn ask<R: TypedRequest>(server: &mut Candidate, request: R) -> io::Result<Option<R::Answer>> {
-    let line = request.into().encode(None);
-    server.stream.writer.write_all(&line).await?;
-    server.stream.writer.flush().await?;
+    send(server, request).await?;
     loop {
         let line = read_line(&mut server.stream).await?;
         let Ok(frame) = ServerFrame::decode(&String::from_utf8_lossy(&line)) else {
@@ -155,6 +155,12 @@ async fn ask<R: TypedRequest>(server: &mut Candidate, request: R) -> io::Result<
             return Ok(Some(answer));
         }
     }
+}
+
+async fn send(server: &mut Candidate, request: impl TypedRequest) -> io::Result<()> {
+    let line = request.into().encode(None);
+    server.stream.writer.write_all(&line).await?;
+    server.stream.writer.flush().await
 }
 
 async fn read_line(stream: &mut NodeStream) -> io::Result<Vec<u8>> {

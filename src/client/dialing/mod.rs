@@ -36,6 +36,8 @@ pub(crate) enum Purpose {
     /// A question without secrets, which any server with a node can answer.
     Query,
     Session,
+    /// A session at a bridge whose name has one machine. Its fitness decides nothing, so the sign-in does not wait for it.
+    SessionWithoutChoice,
     /// The client compares the server's fitness with another's, and needs no list of its nodes.
     Comparison,
 }
@@ -50,7 +52,8 @@ pub(crate) struct Candidate {
     pub stream: NodeStream,
     /// Equal for servers that may see the same token: the nodes' key, or a bridge's address.
     pub chat: Option<String>,
-    /// The lowest if the first line is no greeting. The reader of that line can say why.
+    /// The lowest if the first line is no greeting. The reader of that line can say why. For
+    /// [`Purpose::SessionWithoutChoice`], the server's own word follows that line.
     pub fitness: Fitness,
     /// The other nodes, if this node is not fit.
     listed_nodes: Vec<String>,
@@ -169,6 +172,12 @@ async fn race_machines(
     expected: &Expectations,
     purpose: Purpose,
 ) -> io::Result<Candidate> {
+    // A node may list fitter ones, but a client never leaves the address of a bridge.
+    let has_choice = host.addresses.len() > 1 || !is_bridge(&expected.address);
+    let purpose = match purpose {
+        Purpose::Session if !has_choice => Purpose::SessionWithoutChoice,
+        purpose => purpose,
+    };
     let mut attempts = Vec::new();
     for route in Route::all(host) {
         let peer = route.peer;

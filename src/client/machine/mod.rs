@@ -7,6 +7,7 @@
 //! - After a reconnect, the client resumes a room only from a position up to which it has reported all events.
 //! - At most one connection has a session.
 
+mod behind_join;
 mod connection;
 mod discovery;
 mod fitness;
@@ -126,6 +127,8 @@ enum ClientPhase {
 struct SentRequest {
     purpose: RequestPurpose,
     since_ms: u64,
+    /// The request itself, if it has left before its room's `join` was answered.
+    behind_join: Option<Box<ClientFrame>>,
 }
 
 #[derive(Debug)]
@@ -242,6 +245,18 @@ impl Machine {
     /// Returns whether the client has ended for good.
     pub fn is_closed(&self) -> bool {
         self.phase == ClientPhase::Closed
+    }
+
+    /// Returns whether it matters that the node reads all that the client has sent. Nobody sees a brief session end, so
+    /// its `quit` does not matter.
+    pub(super) fn must_be_heard_out(&self) -> bool {
+        let is_callers = |sent: &SentRequest| {
+            matches!(
+                sent.purpose,
+                RequestPurpose::Write(_) | RequestPurpose::UserRequest
+            )
+        };
+        !self.brief || self.pending_requests.values().any(is_callers)
     }
 
     fn handle_command(&mut self, command: Command) {
@@ -406,14 +421,12 @@ impl Machine {
         let line = frame.encode(answered.then_some(&Re::Number(re)));
         self.effects.push(Effect::Write(line));
         if answered {
-            let since_ms = self.now.ms;
-            self.pending_requests.insert(
-                re,
-                SentRequest {
-                    purpose: what,
-                    since_ms,
-                },
-            );
+            let sent = SentRequest {
+                purpose: what,
+                since_ms: self.now.ms,
+                behind_join: self.lacks_join(&frame).then(|| Box::new(frame)),
+            };
+            self.pending_requests.insert(re, sent);
         }
     }
 

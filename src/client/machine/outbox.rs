@@ -152,6 +152,11 @@ impl WriteOutbox {
         self.refusals < REFUSALS_MAX
     }
 
+    /// Makes the write in flight wait again, because it has failed only for want of its room's `join`.
+    pub(super) fn take_back(&mut self) {
+        self.in_flight = None;
+    }
+
     pub(super) fn hold_until(&mut self, until_ms: u64) {
         self.hold_until_ms = self.hold_until_ms.max(until_ms);
     }

@@ -116,21 +116,21 @@ impl Machine {
     }
 
     fn write_for_user(&mut self) {
+        let sends_behind_join = self.sends_behind_join();
         let rooms = &self.rooms;
-        let is_due = |frame: &_| request_room(frame).is_none_or(|room| rooms.can_write(room));
+        let is_open =
+            |room: &RoomRef| rooms.can_write(room) || (sends_behind_join && rooms.is_joining(room));
         let due = self
             .queued_requests
-            .extract_if(.., |(_, frame)| is_due(frame));
-        for (re, frame) in Vec::from_iter(due) {
+            .extract_if(.., |(_, frame)| request_room(frame).is_none_or(is_open));
+        let due = Vec::from_iter(due);
+        // The outbox allows only one write in flight.
+        let next = self
+            .outbox
+            .next_due(self.now.ms, is_open, |room| rooms.newest_time(room));
+        for (re, frame) in due {
             self.write_request(re, RequestPurpose::UserRequest, frame);
         }
-        // The outbox allows only one write in flight.
-        let rooms = &self.rooms;
-        let next = self.outbox.next_due(
-            self.now.ms,
-            |room| rooms.can_write(room),
-            |room| rooms.newest_time(room),
-        );
         if let Some((nonce, frame)) = next {
             self.send_request(RequestPurpose::Write(nonce), frame);
         }

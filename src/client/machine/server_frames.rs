@@ -63,6 +63,9 @@ impl Machine {
     /// Finds the request that a frame responds to, and handles the response. A frame that responds to no request
     /// reports something that has just happened.
     fn handle_response(&mut self, frame: ServerFrame, re: Option<Re>) {
+        if self.retry_behind_next_join(&frame, re.as_ref()) {
+            return;
+        }
         let asked = self.take_request(re.as_ref());
         if let ServerFrame::Stats(stats) = &frame {
             // The monitor's statistics name the nodes that have joined since the client has asked for the list.

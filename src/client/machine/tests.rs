@@ -12,6 +12,7 @@ use super::*;
 use crate::event::{Effect, Input, Moment, Reached};
 use crate::token_verdict::TokenVerdict;
 
+mod behind_join;
 mod closed_rooms;
 mod conversations;
 mod joining;
