@@ -2,7 +2,8 @@
 //!
 //! [`target`] decides whether a command acts with an account or as the operator. With an account, it uses a
 //! [`script_client`] at one of the nodes of [`node_choice`]. As the operator, it uses a [`control_client`] on this machine.
-//! [`context`] does all this for the commands of the form `chat NOUN VERB`.
+//! [`context`] does all this for the commands of the form `chat NOUN VERB`. `together` sends a session's requests, also several
+//! in one round trip.
 
 pub(super) mod address_prompt;
 pub(super) mod asking;
@@ -14,7 +15,8 @@ pub(super) mod import_host;
 pub(super) mod node_choice;
 pub(super) mod page_list;
 pub(super) mod requests;
-mod room_lookup;
+pub(super) mod room_lookup;
 pub(super) mod script_client;
 pub(super) mod target;
+mod together;
 pub(super) mod trial_check;

@@ -49,6 +49,21 @@ pub(crate) async fn ask_in_time<R: TypedRequest + Clone>(
     answer.map_err(|_| failure("no node answers any more"))?
 }
 
+/// Like [`ask_in_time`], for requests that leave together.
+pub(crate) async fn ask_each_in_time<R: TypedRequest + Clone>(
+    script: &mut ScriptClient,
+    requests: Vec<R>,
+) -> Result<Vec<Result<R::Answer, Refusal>>, ExitError> {
+    let answers = timeout(ANSWER_TIMEOUT, script.ask_each(requests.clone())).await;
+    let mut answers = answers.map_err(|_| failure("no node answers any more"))??;
+    for (answer, request) in answers.iter_mut().zip(requests) {
+        if matches!(answer, Err(refusal) if refusal.code.is_passing()) {
+            *answer = ask_in_time(script, request).await?;
+        }
+    }
+    Ok(answers)
+}
+
 pub(crate) async fn fetch<R: TypedRequest + Clone>(
     script: &mut ScriptClient,
     request: R,
@@ -68,7 +83,9 @@ pub(crate) async fn find_message(
     let message = fetch(script, request::LinkedMessage { id: id.clone() })
         .await?
         .message;
-    Ok((RoomRef::parse(&message.room).map_err(explain)?, *message))
+    let room = RoomRef::parse(&message.room).map_err(explain)?;
+    script.rooms.existing.insert(room.clone());
+    Ok((room, *message))
 }
 
 /// Lets the session read and write in a room, also after a failover. That creates no room, and no membership.
@@ -86,5 +103,5 @@ pub(crate) async fn enter(script: &mut ScriptClient, room: &RoomRef) -> Result<(
         let meant = similar.map_or(String::new(), |name| format!("; did you mean {name}?"));
         return Err(failure(format!("there is no room {room}{meant}")));
     }
-    script.client.join(room.clone(), Some(1)).map_err(failure)
+    script.join_once(room)
 }

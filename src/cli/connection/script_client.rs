@@ -19,8 +19,8 @@ use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 use super::address_prompt::{self, Unreachable};
-use super::asking::Ask;
 use super::node_choice;
+use super::room_lookup::KnownRooms;
 use crate::cli::local_nodes;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, usage_error};
 use crate::cli::process::stop_signal;
@@ -88,8 +88,9 @@ pub(crate) struct ScriptClient {
     session: Option<(String, Session)>,
     /// Events that have arrived during a request.
     kept: VecDeque<ClientEvent>,
+    pub(super) rooms: KnownRooms,
     /// The fitness of the current server.
-    pub(super) fitness: Fitness,
+    pub(crate) fitness: Fitness,
     /// Whether the current server lets everybody in.
     pub is_open_chat: bool,
     /// Whether the client says so whenever it stays with a server that is not fit.
@@ -223,6 +224,7 @@ impl ScriptClient {
             program,
             session: None,
             kept: VecDeque::new(),
+            rooms: KnownRooms::default(),
             fitness: Fitness::Fit,
             is_open_chat: false,
             warns: false,
@@ -296,7 +298,8 @@ impl ScriptClient {
         is_interrupted
     }
 
-    async fn receive(&mut self) -> Result<ClientEvent, ExitError> {
+    /// Like [`ScriptClient::next_event`], but passes over the events that have been kept.
+    pub(super) async fn receive(&mut self) -> Result<ClientEvent, ExitError> {
         let event = tokio::select! {
             event = self.events.recv() => event,
             () = self.stop.cancelled() => return Err(failure("interrupted")),
@@ -578,24 +581,4 @@ pub(crate) fn read_app_token(file: &Path) -> Result<String, ExitError> {
         "{place}: the file does not contain an app token, which begins with {APP_TOKEN_PREFIX}; \
          chat app create NAME --room ROOM creates one"
     )))
-}
-
-impl Ask for ScriptClient {
-    /// Sends a request, and returns its answer, which may be an `error`. Sends it again after the connection has
-    /// broken. Drops the events that arrive meanwhile.
-    async fn exchange(&mut self, question: ClientFrame) -> Result<ServerFrame, ExitError> {
-        let mut asked = Some(self.client.ask(question.clone()).map_err(failure)?);
-        loop {
-            match self.receive().await? {
-                ClientEvent::Frame(response) if is_answer(response.re.as_ref(), asked) => {
-                    return Ok(response.frame);
-                }
-                ClientEvent::Unanswered { re } if asked == Some(re) => asked = None,
-                ClientEvent::Online { .. } if asked.is_none() => {
-                    asked = Some(self.client.ask(question.clone()).map_err(failure)?);
-                }
-                _ => {}
-            }
-        }
-    }
 }

@@ -212,6 +212,10 @@ fn json_time(time: Ts) -> String {
 /// Returns how many of the entries fit. That is at least one, and never separates two of the same time, between which no
 /// cursor could go on.
 pub(super) fn count_fitting(entries: &[Entry], bytes_max: usize) -> usize {
+    // A listing without a limit asks after each of its pages.
+    if bytes_max == usize::MAX {
+        return entries.len();
+    }
     let mut bytes = 0;
     let mut threads = HashSet::new();
     for (at, entry) in entries.iter().enumerate() {

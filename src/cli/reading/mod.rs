@@ -114,7 +114,7 @@ impl Reader<'_> {
             query: dates::in_microseconds(&search.query, &TimeZone::system(), now),
             room: search.room.clone(),
             before: search.before,
-            limit: None,
+            limit: Some(search.count.clamp(1, HISTORY_MAX) as u32),
             exclude: search.excludes.then_some(true),
         };
         let mut messages = Vec::new();

@@ -1,19 +1,32 @@
 //! Lists the unread messages by room and thread. Rooms and threads with mentions come first.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use chat_protocol::server::Message;
 use chat_protocol::{MessageId, RoomRef, answer, counted, request};
 
 use super::Reader;
 use super::listing::{Entry, Listing, Rest, count_fitting};
-use crate::cli::connection::requests::{ask_in_time, fetch};
+use crate::cli::connection::requests::{ask_each_in_time, fetch};
 use crate::cli::process::exit_error::ExitError;
 
 /// Each takes a request. Further threads are listed by their ids alone.
 const THREAD_STARTS_MAX: usize = 30;
 
 const CURSOR_FACTOR: i64 = 1_000_000;
+
+/// The unread messages of one thread. A message without replies is a thread too.
+struct Thread {
+    /// The thread's first message, which may be read already.
+    first: MessageId,
+    entries: Vec<Entry>,
+}
+
+impl Thread {
+    fn lacks_start(&self) -> bool {
+        self.entries[0].message.id != self.first
+    }
+}
 
 /// A cursor has the microseconds of the last listed message, and the number of the listed ones.
 fn cursor_after(last: &Message, listed: usize) -> i64 {
@@ -107,56 +120,77 @@ impl Reader<'_> {
         listing
             .notes
             .extend((total == 0).then(|| "Nothing is unread.".to_owned()));
-        let mut starts_left = THREAD_STARTS_MAX;
-        for (room, entries) in grouped(entries, |entry| entry.message.room.clone()) {
-            listing.add_heading(&match counts[&room] as usize {
-                count if count > entries.len() => {
-                    format!("{room} · {} of {count} unread", entries.len())
-                }
-                count => format!("{room} · {count} unread"),
-            });
-            for (first, thread) in threads(entries) {
-                if thread[0].message.id != first {
-                    self.add_thread_start(&mut listing, &first, starts_left > 0)
-                        .await?;
-                    starts_left = starts_left.saturating_sub(1);
-                }
-                thread.into_iter().for_each(|entry| listing.add(entry));
-            }
-        }
+        // A message that has arrived between two pages repeats an entry.
+        let mut seen = HashSet::new();
+        entries.retain(|entry| seen.insert(entry.message.id.clone()));
+        self.add_by_room(&mut listing, entries, &counts).await?;
         Ok(listing)
     }
 
-    async fn add_thread_start(
+    /// `counts` has the number of all unread messages in each room.
+    async fn add_by_room(
         &mut self,
         listing: &mut Listing,
-        id: &MessageId,
-        with_text: bool,
+        entries: Vec<Entry>,
+        counts: &BTreeMap<String, u32>,
     ) -> Result<(), ExitError> {
-        let mut first = None;
-        if with_text {
-            // It may be deleted.
-            first = ask_in_time(self.script, request::LinkedMessage { id: id.clone() })
-                .await?
-                .ok();
+        let rooms = grouped(entries, |entry| entry.message.room.clone());
+        let rooms = rooms
+            .into_iter()
+            .map(|(room, entries)| (room, threads(entries)));
+        let rooms = Vec::from_iter(rooms);
+        let all_threads = rooms.iter().flat_map(|(_, threads)| threads);
+        let starts = self.thread_starts(all_threads).await?;
+        for (room, threads) in rooms {
+            let listed: usize = threads.iter().map(|thread| thread.entries.len()).sum();
+            listing.add_heading(&match counts[&room] as usize {
+                count if count > listed => format!("{room} · {listed} of {count} unread"),
+                count => format!("{room} · {count} unread"),
+            });
+            for thread in threads {
+                if thread.lacks_start() {
+                    listing.add_thread_start(&thread.first, starts.get(&thread.first));
+                }
+                for entry in thread.entries {
+                    listing.add(entry);
+                }
+            }
         }
-        listing.add_thread_start(id, first.as_ref().map(|found| &*found.message));
         Ok(())
+    }
+
+    /// Fetches the first messages that the threads lack. Leaves out those that are deleted.
+    async fn thread_starts(
+        &mut self,
+        threads: impl Iterator<Item = &Thread>,
+    ) -> Result<HashMap<MessageId, Message>, ExitError> {
+        let requests = threads
+            .filter(|thread| thread.lacks_start())
+            .take(THREAD_STARTS_MAX)
+            .map(|thread| request::LinkedMessage {
+                id: thread.first.clone(),
+            });
+        let answers = ask_each_in_time(self.script, requests.collect()).await?;
+        let starts = answers.into_iter().flatten().map(|found| *found.message);
+        Ok(starts.map(|start| (start.id.clone(), start)).collect())
     }
 }
 
-/// Returns each thread with its first message's id. A message without replies is a thread too.
-fn threads(mut entries: Vec<Entry>) -> Vec<(MessageId, Vec<Entry>)> {
+/// Returns the threads, first those with a mention.
+fn threads(mut entries: Vec<Entry>) -> Vec<Thread> {
     entries.sort_by_key(|entry| entry.message.ts);
-    let mut threads = grouped(entries, |entry| {
+    let groups = grouped(entries, |entry| {
         entry.thread.clone().unwrap_or(entry.message.id.clone())
     });
-    threads.sort_by_key(|(_, thread)| !thread.iter().any(|entry| entry.is_mention));
+    let threads = groups
+        .into_iter()
+        .map(|(first, entries)| Thread { first, entries });
+    let mut threads = Vec::from_iter(threads);
+    threads.sort_by_key(|thread| !thread.entries.iter().any(|entry| entry.is_mention));
     threads
 }
 
-/// The groups have the order of their first entries. A message that has arrived between two pages repeats an entry,
-/// which is dropped.
+/// The groups have the order of their first entries.
 fn grouped<K: Ord + Clone>(
     entries: Vec<Entry>,
     key_of: impl Fn(&Entry) -> K,
@@ -169,13 +203,7 @@ fn grouped<K: Ord + Clone>(
         if at == groups.len() {
             groups.push((key, Vec::new()));
         }
-        let group = &mut groups[at].1;
-        if group
-            .iter()
-            .all(|earlier| earlier.message.id != entry.message.id)
-        {
-            group.push(entry);
-        }
+        groups[at].1.push(entry);
     }
     groups
 }

@@ -4,6 +4,7 @@ mod agents;
 pub mod doctor;
 mod export;
 mod report_recipes;
+mod round_trips;
 mod scripts;
 mod send;
 mod shared_name;

@@ -1,6 +1,7 @@
 //! `chat mcp`: serves the chat to an AI agent. [`server`] speaks the protocol, and [`tools`] does the work.
 
 mod arguments;
+mod kept_connection;
 mod open_questions;
 mod server;
 mod tools;

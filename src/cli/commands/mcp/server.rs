@@ -28,7 +28,7 @@ const VERSION_KEY: &str = "io.modelcontextprotocol/protocolVersion";
 /// This is more than the longest text that `send` takes.
 const LINE_BYTES_MAX: usize = 1 << 20;
 
-/// Each call has a connection to a node.
+/// Calls that run at the same time each have a connection to a node.
 const CALLS_MAX: usize = 16;
 
 const PARSE_ERROR: i32 = -32700;

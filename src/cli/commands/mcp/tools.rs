@@ -1,4 +1,4 @@
-//! The tools of `chat mcp`. Each calls the function of its command, on a connection of its own.
+//! The tools of `chat mcp`. Each calls the function of its command, on a connection that no other call uses meanwhile.
 
 use std::time::Duration;
 
@@ -12,12 +12,13 @@ use tokio::time::{Instant, timeout};
 use tokio_util::sync::CancellationToken;
 
 use super::arguments;
+use super::kept_connection::KeptConnection;
 use super::open_questions::OpenQuestions;
 use crate::cli::commands::ask::question::{Kind, Question};
 use crate::cli::commands::ask::waiting::Verdict;
 use crate::cli::commands::send;
 use crate::cli::connection::requests::{fetch, find_message, parse_message};
-use crate::cli::connection::script_client::{ScriptClient, SignIn};
+use crate::cli::connection::script_client::{ScriptClient, SignIn, read_app_token};
 use crate::cli::process::exit_error::{ExitError, failure};
 use crate::cli::reading::{LISTING_BYTES_MAX, Listing, Reader, Search, is_public, printed_id};
 use crate::cli::settings::shared_options::Person;
@@ -48,6 +49,7 @@ pub(in crate::cli) struct Tools<'a> {
     sign_in: SignIn,
     reads_private: bool,
     open_questions: OpenQuestions,
+    kept: KeptConnection,
 }
 
 #[derive(Deserialize)]
@@ -75,6 +77,7 @@ impl<'a> Tools<'a> {
             person,
             sign_in,
             open_questions: OpenQuestions::default(),
+            kept: KeptConnection::default(),
         }
     }
 
@@ -154,9 +157,29 @@ impl<'a> Tools<'a> {
         Ok(script)
     }
 
+    /// A failed call drops its connection, so that a message which it has given up is not sent later.
     async fn run(&self, call: Call, stop: CancellationToken) -> Result<String, ExitError> {
         let deadline = Instant::now() + WAIT.get();
-        let script = &mut self.connect(stop).await?;
+        let app_token = match &self.sign_in {
+            SignIn::App(file) => Some(read_app_token(file)?),
+            _ => None,
+        };
+        let mut script = match self.kept.take(app_token.as_deref()).await {
+            Some(script) => script,
+            None => self.connect(stop.clone()).await?,
+        };
+        script.stop = stop;
+        let text = self.run_on(&mut script, call, deadline).await?;
+        self.kept.keep(script, app_token);
+        Ok(text)
+    }
+
+    async fn run_on(
+        &self,
+        script: &mut ScriptClient,
+        call: Call,
+        deadline: Instant,
+    ) -> Result<String, ExitError> {
         let mut reader = Reader {
             script,
             reads_private: self.reads_private,

@@ -9,7 +9,6 @@ use tokio::time::timeout;
 
 use super::paging::{check_all_paged, make_urgent, names_that_page_nobody};
 use super::{PROGRAM, SEND_TIMEOUT, UNCALLED_TIMEOUT, nothing_to_send, recipient};
-use crate::cli::connection::asking::Ask;
 use crate::cli::connection::requests::{ask_in_time, enter, find_message};
 use crate::cli::connection::script_client::ScriptClient;
 use crate::cli::process::exit_error::{ExitError, failure, print_notice};
@@ -41,7 +40,7 @@ pub(crate) async fn deliver(
         let asked = timeout(SEND_TIMEOUT, script.room_exists(room)).await;
         let lost = || failure("no node answers any more; nothing was sent");
         is_new = !asked.map_err(|_| lost())??;
-        script.client.join(room.clone(), Some(1)).map_err(failure)?;
+        script.join_once(room)?;
     }
     let sender = script.session().await?.1.user;
     let unpaged = names_that_page_nobody(&outgoing.texts, &sender);
@@ -153,14 +152,12 @@ pub(crate) async fn report_uncalled(
     ids: Vec<MessageId>,
     warn: &mut dyn FnMut(String),
 ) {
-    let asking = async {
-        for id in ids {
-            if let Ok(Ok(uncalled)) = script.ask(request::Uncalled { id }).await {
-                uncalled.words.into_iter().for_each(|word| warn(word.text));
-            }
+    let requests = ids.into_iter().map(|id| request::Uncalled { id }).collect();
+    if let Ok(Ok(answers)) = timeout(UNCALLED_TIMEOUT, script.ask_each(requests)).await {
+        for uncalled in answers.into_iter().flatten() {
+            uncalled.words.into_iter().for_each(|word| warn(word.text));
         }
-    };
-    let _ = timeout(UNCALLED_TIMEOUT, asking).await;
+    }
 }
 
 /// The errors so far. The program reports them if the time runs out.

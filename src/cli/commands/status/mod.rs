@@ -45,6 +45,9 @@ pub struct Status {
     pub common: Common,
 }
 
+/// What a node says about itself, as far as it has answered.
+type Report = (Option<answer::NodeState>, Option<answer::AlarmCounts>);
+
 /// The states that the running nodes report about themselves and each other, by name.
 #[derive(Default)]
 struct Progress {
@@ -72,12 +75,13 @@ pub(crate) async fn run(args: &Status) -> Result<(), ExitError> {
         if answer.is_some() && !search.start_nodes.contains(&node) {
             break;
         }
-        match query::stats(&node).await {
-            Ok(stats) => answer = answer.or(Some((node, stats))),
+        let about_itself = vec![request::NodeState {}.into(), request::AlarmCounts {}.into()];
+        match query::stats_before(&node, about_itself).await {
+            Ok((stats, more)) => answer = answer.or(Some((node, stats, more))),
             Err(error) => silent.push(address_prompt::Unreachable::new(node, &error)),
         }
     }
-    let Some((asked, mut stats)) = answer else {
+    let Some((asked, mut stats, mut more)) = answer else {
         return Err(address_prompt::unreachable_error(&silent));
     };
     // An address that did not answer is reported as down only if the user gave it with `--node`. At a default address,
@@ -85,7 +89,11 @@ pub(crate) async fn run(args: &Status) -> Result<(), ExitError> {
     let mut silent = Vec::from_iter(silent.into_iter().map(|node| node.address));
     silent.retain(|node| args.node.contains(node));
     mark_unreachable(&mut stats, &silent);
-    let progress = Progress::ask(&asked, &stats).await;
+    let own_report = (
+        more.next::<request::NodeState>(STATE_TIMEOUT).await,
+        more.next::<request::AlarmCounts>(STATE_TIMEOUT).await,
+    );
+    let progress = Progress::ask(&asked, &stats, own_report).await;
     show_dialed_address(&mut stats, &asked);
     let text = if args.json {
         format_json(&stats, &progress).map_err(failure)?
@@ -111,24 +119,21 @@ pub(crate) async fn run(args: &Status) -> Result<(), ExitError> {
 }
 
 impl Progress {
-    /// Asks all nodes that are up. `asked` is the address of the one that has sent `stats`.
-    async fn ask(asked: &str, stats: &Stats) -> Progress {
+    /// Asks the other nodes that are up. `asked` is the address of the one that has sent `stats` and `own_report`.
+    async fn ask(asked: &str, stats: &Stats, own_report: Report) -> Progress {
         let ask = async |node: &NodeInfo| {
-            let address = if node.name == stats.node {
-                asked
-            } else {
-                &node.address
-            };
-            let answers = tokio::join!(
-                query::ask(address, request::NodeState {}, STATE_TIMEOUT),
-                query::ask(address, request::AlarmCounts {}, STATE_TIMEOUT)
+            let report = tokio::join!(
+                query::ask(&node.address, request::NodeState {}, STATE_TIMEOUT),
+                query::ask(&node.address, request::AlarmCounts {}, STATE_TIMEOUT)
             );
-            (node.name.clone(), answers)
+            (node.name.clone(), report)
         };
         let mut progress = Progress::default();
-        let asking = join_all(stats.nodes.iter().filter(|node| node.up).map(ask));
-        let (answers, troubles) = tokio::join!(asking, troubles_behind(asked));
-        for (name, (answer, counts)) in answers {
+        let is_other = |node: &&NodeInfo| node.up && node.name != stats.node;
+        let asking = join_all(stats.nodes.iter().filter(is_other).map(ask));
+        let (mut reports, troubles) = tokio::join!(asking, troubles_behind(asked));
+        reports.push((stats.node.clone(), own_report));
+        for (name, (answer, counts)) in reports {
             // From another machine, a loopback address leads to another node.
             if let Some(answer::NodeState {
                 node,

@@ -21,8 +21,8 @@ use jiff::{Timestamp, ZonedDateTime};
 use self::dedup::TailDedup;
 use self::state_changes::{StateChange, StateChanges};
 use super::send::recipient;
-use crate::cli::connection::asking::Ask;
 use crate::cli::connection::context::now;
+use crate::cli::connection::room_lookup::{existence_request, shows_existence};
 use crate::cli::connection::script_client::{ScriptClient, SignIn, is_answer};
 use crate::cli::output::message_format::{self, Transcript};
 use crate::cli::process::exit_error::{ExitError, failure, print_notice, print_output};
@@ -97,7 +97,10 @@ pub(crate) async fn print_room(
     script.warn_of_unfit_server();
     let mut new_room = None;
     // Checks first whether the room exists, because joining would create a missing room.
-    if !args.room.is_direct() && !script.room_exists(&args.room).await? {
+    let (lookup, team) = script
+        .ask_both(existence_request(&args.room), request::Team {})
+        .await?;
+    if !args.room.is_direct() && !shows_existence(&lookup) {
         let may_create = args.follow
             && (script.is_open_chat
                 || !recipient::is_unknown_public_room(&mut script, &args.room).await?);
@@ -107,11 +110,7 @@ pub(crate) async fn print_room(
         }
         new_room = script.new_room_notice(&args.room).await;
     }
-    let public_url = script
-        .ask(request::Team {})
-        .await?
-        .ok()
-        .and_then(|team| team.url);
+    let public_url = team.ok().and_then(|team| team.url);
     let limit = args.lines.clamp(1, HISTORY_MAX);
     script
         .client

@@ -204,6 +204,25 @@ async fn the_cursors_of_a_long_room_and_of_its_unread_messages_lead_through_each
 }
 
 #[tokio::test]
+async fn the_next_call_uses_the_token_that_is_in_the_file_by_then() {
+    let mut team = Team::start().await;
+    let params = json!({"name": "send", "arguments": {"room": "ops", "text": "hello"}});
+    let call = json!({"id": 1, "method": "tools/call", "params": params}).to_string();
+    let mut agent = team.start_agent("", call.as_bytes());
+    let mut results = BufReader::new(agent.stdout.take().unwrap()).lines();
+    results.next().unwrap().unwrap();
+    let token = team.create_app("backup", true).await;
+    fs::write(team.chat.space.path("deploy"), token).unwrap();
+    write_line(&mut agent, call.as_bytes());
+    for app in ["deploy", "backup"] {
+        let is_message = |frame: &Value| frame["type"] == "new_message";
+        assert_eq!(team.bo.next_where("hello", is_message).await["from"], app);
+    }
+    drop(agent.stdin.take());
+    agent.wait().unwrap();
+}
+
+#[tokio::test]
 async fn empty_optional_arguments_count_as_not_given() {
     let mut team = Team::start().await;
     let id = post(&mut team.bo, "ops", "checkout returns 502", None).await;
