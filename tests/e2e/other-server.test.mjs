@@ -124,7 +124,8 @@ test("another account at a foreign server sees no copy, and sends no waiting mes
 
   terminal.say("/signin");
   await terminal.shows("Your name at this server");
-  terminal.press("Enter");
+  // F11 does nothing, but keeps this Enter from counting as the second half of a double press.
+  terminal.press("F11", "Enter");
   await terminal.shows("hello from zoe");
   await have_copies(false);
   assert.ok(!terminal.screen().includes(RUNBOOK));

@@ -92,7 +92,11 @@ fn press(state: &mut State, key: &KeyEvent) {
             (None, Some(Action::Quit)) => state.effects.push(Effect::Quit),
             (None, Some(Action::Redraw)) => state.effects.push(Effect::Redraw),
             (None, Some(action)) => edit(state, |input| input.apply_single_line(action)),
-            (None, None) => edit(state, |input| input.insert(&String::from_iter(typed(key)))),
+            (None, None) => {
+                if let Some(c) = typed(key) {
+                    edit(state, |input| input.insert(c.encode_utf8(&mut [0; 4])));
+                }
+            }
         },
     }
 }

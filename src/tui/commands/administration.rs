@@ -116,6 +116,12 @@ fn nick_failed(state: &mut State, name: &UserName, failure: Failure) {
     let Some(error) = failure.error.filter(|error| error.member) else {
         return state.flash_news(failure.why);
     };
+    // Only a guest is likely to mean their own account.
+    if state.me.as_ref().is_some_and(|me| me.member) {
+        return state.flash_news(format!(
+            "the name {name} is taken; if that account is yours, type /signin {name}"
+        ));
+    }
     // The user wants this member's account, not that of a code which was looked up earlier.
     state.sign_in.ticket = None;
     password_prompt::ask_after_refusal(state, name, &error);

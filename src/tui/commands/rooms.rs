@@ -20,6 +20,7 @@ use crate::people::groups;
 use crate::reading::navigation;
 use crate::rooms::{membership, unknown_room};
 use crate::unread::marks;
+use crate::writing::held_edits::{self, Subject};
 use crate::writing::{changes, sending};
 
 pub(super) fn join(state: &mut State, arguments: &str) -> Outcome {
@@ -242,7 +243,9 @@ pub(super) fn topic(state: &mut State, arguments: &str) -> Outcome {
     }
     let text = if arguments == "-" { "" } else { arguments };
     let topic = parse_topic(text).map_err(|refusal| refusal.message)?;
-    changes::submit(state, OutboxChange::Topic { topic })
+    let replaces = held_edits::has_to_wait(state, &Subject::Topic(room.name.clone()))
+        .then(|| room.topic.clone());
+    changes::submit(state, OutboxChange::Topic { topic, replaces })
 }
 
 /// Returns the index of the room or conversation with this name, if the client has opened it. If the name is empty,

@@ -10,7 +10,7 @@ pub(super) mod panel;
 pub(super) mod removing;
 pub mod selection;
 pub(super) mod settling;
-mod submit;
+pub(super) mod submit;
 pub mod switcher;
 mod switcher_list;
 pub(super) mod typing;

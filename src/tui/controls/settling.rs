@@ -3,8 +3,8 @@
 //! This concerns the keys that choose their message themselves, and whose effect reaches other people at once. A key
 //! that only opens something needs no guard, and neither does one that acts on the selected message.
 //!
-//! Enter has a guard too: after it has closed a dialog or raised a question, a second press would send the draft below
-//! the dialog, or confirm the question unseen.
+//! Enter has a guard too: after it has closed a dialog, raised a question or brought up another draft, a second press
+//! would send that draft or answer the question unseen.
 //!
 //! A terminal does not tell where the mouse rests, so the guard for clicks watches the cell of the last one.
 
@@ -19,7 +19,9 @@ use crate::admin;
 use crate::input::keys::{Action, ListAction};
 use crate::model::outcome::Outcome;
 use crate::model::panel::Panel;
-use crate::model::state::intent::{ClickTarget, ClickedCell, DialogKind, PressedEnter};
+use crate::model::state::intent::{
+    ClickTarget, ClickedCell, DialogKind, PressedEnter, SendableDraft,
+};
 use crate::model::state::{Overlay, State};
 use crate::rows::screen;
 use crate::urgent::alerts;
@@ -60,8 +62,8 @@ pub(crate) fn follow_up(state: &mut State) {
     }
 }
 
-/// Notes a key. Returns true if it is the second half of a double Enter whose first half has closed a dialog or raised a
-/// question.
+/// Notes a key. Returns true if it is the second half of a double Enter whose first half has changed what Enter
+/// does.
 pub(crate) fn ignores_key(state: &mut State, key: &KeyEvent) -> bool {
     let is_enter = state.keys.action(key) == Some(Action::Send)
         || (state.has_dialog() && state.keys.choice(key) == Some(ListAction::Take));
@@ -76,21 +78,53 @@ pub(crate) fn ignores_key(state: &mut State, key: &KeyEvent) -> bool {
         at: state.now,
         dialog: dialog_kind(state),
         question: state.intent.to_confirm.clone(),
+        draft: sendable_draft(state),
     });
     false
 }
 
-/// The dialog may close, and the question may appear, only when the node answers. So this compares at the second press.
+/// The screen may change only when the node answers. So this compares at the second press.
 fn has_changed_meaning(state: &State, last: &PressedEnter) -> bool {
-    let has_closed_dialog = last.dialog.is_some() && last.dialog != dialog_kind(state);
+    let has_changed_dialog =
+        last.dialog != dialog_kind(state) && (last.dialog.is_some() || shows_prompt(state));
     let question = &state.intent.to_confirm;
     let has_raised_question = question.is_some() && *question != last.question;
-    has_closed_dialog || has_raised_question
+    let draft = sendable_draft(state);
+    let has_other_draft = draft.is_some() && draft != last.draft;
+    has_changed_dialog || has_raised_question || has_other_draft
+}
+
+/// Returns whether Enter would answer or dismiss the open dialog. In a list, it only opens an entry.
+fn shows_prompt(state: &State) -> bool {
+    match state.overlay {
+        Overlay::Name { .. }
+        | Overlay::Password(_)
+        | Overlay::Link(_)
+        | Overlay::LostRoom { .. } => true,
+        Overlay::Help { .. } | Overlay::Switcher(_) | Overlay::Search | Overlay::Reactions(_) => {
+            false
+        }
+        Overlay::None => matches!(dialog_kind(state), Some(DialogKind::AdminScreen(_))),
+    }
+}
+
+fn sendable_draft(state: &State) -> Option<SendableDraft> {
+    let text = state.composer().text();
+    let has_files = state.attached().is_some();
+    let is_sendable = (has_files || !text.is_empty()) && !state.has_dialog();
+    is_sendable.then(|| SendableDraft {
+        place: state.composer_place(),
+        text,
+        has_files,
+    })
 }
 
 fn dialog_kind(state: &State) -> Option<DialogKind> {
     match (&state.overlay, &state.panel) {
         (Overlay::None, None) => None,
+        (Overlay::None, Some(Panel::Admin(panel))) if let Some(screen) = panel.screens.last() => {
+            Some(DialogKind::AdminScreen(screen.serial))
+        }
         (Overlay::None, Some(panel)) => Some(DialogKind::Panel(discriminant(panel))),
         (overlay, _) => Some(DialogKind::Overlay(discriminant(overlay))),
     }

@@ -15,6 +15,7 @@ use crate::model::files::FileJob;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
 use crate::model::state::asking::Topic;
+use crate::model::state::intent::SubmittedCommand;
 use crate::people::{directory, full_names};
 use crate::rooms::departure;
 use crate::threads::pane;
@@ -86,6 +87,9 @@ pub fn submit(state: &mut State) {
     let previous = state.composer_mut().take();
     // Clear the flash, because it refers to the previous input.
     state.flash = None;
+    state.intent.submitted = None;
+    let place = state.composer_place();
+    let first_request = state.requests.next_id();
     let queued = state.outbox.entries.len();
     let outcome = match purpose {
         Purpose::New => send_or_run(state, &line, None),
@@ -107,6 +111,12 @@ pub fn submit(state: &mut State) {
             }
             let text = previous.text();
             if !text.is_empty() && !commands::may_contain_password(&text) {
+                let is_command = commands::named_in(&text).is_some();
+                state.intent.submitted = is_command.then(|| SubmittedCommand {
+                    request_ids: first_request..state.requests.next_id(),
+                    place,
+                    composer: previous,
+                });
                 state.input.sent_lines.push(text);
             }
             // The room will not show a reply, so its thread opens.
@@ -134,6 +144,25 @@ pub fn submit(state: &mut State) {
             state.input.refused_line = is_command.then(|| state.composer().text_with_files());
             state.flash_error(why);
         }
+    }
+}
+
+/// Puts the last command back into the composer if this rejected request is one of its own, unless the user has turned
+/// to something else. The flash, which has the reason, then stays as for a command that has failed at once.
+pub(crate) fn return_rejected(state: &mut State, request_id: i64) {
+    let submitted = &mut state.intent.submitted;
+    let Some(command) = submitted.take_if(|command| command.request_ids.contains(&request_id))
+    else {
+        return;
+    };
+    let is_waiting = state.composer_place() == command.place
+        && state.composer().is_idle()
+        && state.selection.is_none()
+        && !state.has_dialog();
+    if let Some(flash) = state.flash.take_if(|_| is_waiting) {
+        state.input.refused_line = Some(command.composer.text_with_files());
+        *state.composer_mut() = command.composer;
+        state.flash_error(flash.text);
     }
 }
 

@@ -154,8 +154,8 @@ fn accept(state: &mut State) {
         ),
         ref other => !matches!(other, EntryTarget::Act(_)),
     };
-    // The user's next words are not meant for the shown room.
-    if outcome.is_err() && leads_elsewhere {
+    // The user's next words are not meant for the shown room. A typed command stays, as it does in the composer.
+    if outcome.is_err() && (leads_elsewhere || line.starts_with('/')) {
         state.overlay = switcher;
     }
     state.flash_if_failed(outcome);

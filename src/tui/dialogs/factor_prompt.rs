@@ -3,7 +3,7 @@
 use chat_client::Command;
 use chat_protocol::password::Password;
 use chat_protocol::requests::{FactorAction, FactorSetup, Hidden};
-use chat_protocol::{ErrorCode, request};
+use chat_protocol::{ErrorCode, UserName, request};
 
 use crate::dialogs::answers;
 use crate::input::keys::{Action, ListAction, TextEdit};
@@ -22,6 +22,8 @@ const CHARS_MAX: usize = 200;
 const ASK_PASSWORD: &str = "To turn it on, first type your password.";
 const ASK_FIRST_CODE: &str = "Then type the code that the app shows.";
 const ASK_CODE: &str = "The code from your authenticator app, or a recovery code.";
+
+const NOT_CONNECTED: &str = "Not sent: press Enter again when the connection is back.";
 
 /// Handles `second_factor_needed`. After a wrong code it has no setup, and the earlier one still counts.
 pub(crate) fn needed(state: &mut State, setup: Option<FactorSetup>) {
@@ -69,7 +71,7 @@ pub(crate) fn set_up(
     open(state, purpose, Some(setup), &why);
 }
 
-/// After a refusal, the same setup is shown again.
+/// Shows the same setup again, also after a lost answer, because the user has scanned its key and saved its codes.
 fn setup_failed(
     state: &mut State,
     setup: FactorSetup,
@@ -77,9 +79,8 @@ fn setup_failed(
     Failure { code, why, .. }: Failure,
 ) {
     match code {
-        None => state.flash_news(why),
         Some(ErrorCode::BadPassword) => set_up(state, setup, password.is_some(), Some(&why)),
-        Some(_) => open(state, FactorPurpose::TurnOn(password), Some(setup), &why),
+        Some(_) | None => open(state, FactorPurpose::TurnOn(password), Some(setup), &why),
     }
 }
 
@@ -133,7 +134,7 @@ pub(crate) fn handle(state: &mut State, input: PanelInput<'_>, send_password: Se
 
 fn cancel(state: &mut State) {
     state.panel = None;
-    if matches!(state.connection.status, ConnectionState::NeedsName) {
+    if !return_to_session(state) && state.connection.status == ConnectionState::NeedsName {
         let name = state.me.as_ref().map(|me| me.name.clone());
         let name = name.or(state.sign_in.refused_name.as_ref().map(ToString::to_string));
         state.ask_name(
@@ -143,7 +144,35 @@ fn cancel(state: &mut State) {
     }
 }
 
+/// Opens the session again that a failed sign-in has ended. Returns false if there is none.
+pub(super) fn return_to_session(state: &mut State) -> bool {
+    let has_left = std::mem::take(&mut state.sign_in.has_left_session);
+    let me = state.me.as_ref().filter(|_| has_left);
+    let Some(name) = me.and_then(|me| UserName::parse(&me.name).ok()) else {
+        return false;
+    };
+    state.tell_client([Command::Name(name)]);
+    true
+}
+
+/// Fails if a prompt has to stay open with its input, because nothing can be sent now. A refused sign-in has no
+/// connection either, but the next attempt opens one.
+pub(super) fn check_connected(state: &State) -> Result<(), &'static str> {
+    let is_signing_in = state.connection.status == ConnectionState::NeedsName;
+    if state.has_node() || is_signing_in {
+        Ok(())
+    } else {
+        Err(NOT_CONNECTED)
+    }
+}
+
 fn submit(state: &mut State, send_password: SendPassword) {
+    if let (Err(why), Some(Panel::SecondFactor(prompt))) =
+        (check_connected(state), &mut state.panel)
+    {
+        why.clone_into(&mut prompt.why);
+        return;
+    }
     let has_input = |panel: &mut Panel| matches!(panel, Panel::SecondFactor(prompt) if !prompt.typed.is_empty());
     let Some(Panel::SecondFactor(prompt)) = state.panel.take_if(has_input) else {
         return;
@@ -190,10 +219,7 @@ fn submit(state: &mut State, send_password: SendPassword) {
             // The prompt opens again, so that the next code does not go to the room.
             let asking = state
                 .ask_node(request)
-                .on_failure(|state, failure| match failure.code {
-                    None => state.flash_news(failure.why),
-                    Some(_) => ask_to_turn_off(state, Some(&failure.why)),
-                });
+                .on_failure(|state, failure| ask_to_turn_off(state, Some(&failure.why)));
             asking.then(answers::show)
         }
         (attempt, setup) => {

@@ -16,8 +16,9 @@ use crate::model::factor_prompt::FactorPurpose;
 use crate::model::outcome::Outcome;
 use crate::model::password_prompt::{PasswordPrompt, PasswordPurpose};
 use crate::model::state::asking::Failure;
-use crate::model::state::{Overlay, State};
+use crate::model::state::{ConnectionState, Overlay, State};
 use crate::people::team;
+use crate::text::sanitize::sanitize_text;
 use crate::unread::counts;
 
 const NOT_SECURE: &str = "others could read a password on the way to this node; \
@@ -80,6 +81,12 @@ pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame)
         ErrorCode::NameTaken => {
             format!("{name} belongs to somebody with a password. If that is you, sign in.")
         }
+        _ if state.sign_in.has_left_session => {
+            format!(
+                "{}. Type the password of {name}, or /code CODE. Ctrl+C returns to your own account.",
+                error.message
+            )
+        }
         _ if ticket.is_none() => {
             format!(
                 "{}. Type the password of {name}, or /code CODE. Ctrl+C changes the name.",
@@ -92,6 +99,32 @@ pub fn ask_after_refusal(state: &mut State, name: &UserName, error: &ErrorFrame)
     prompt.is_ready = is_ready;
     state.overlay = Overlay::Password(prompt);
     true
+}
+
+/// Keeps the prompts for a name or a password open when a session begins, unless it makes them pointless. Then a notice
+/// takes their place and the further keys, so that the rest of a password does not reach the room.
+///
+/// Call this while the state still has the previous user.
+pub(crate) fn session_opened(state: &mut State, session: &Session) {
+    let is_same_account = state.is_me(&session.uid) && state.offline.other_server.is_none();
+    let is_pointless = match &state.overlay {
+        Overlay::Name { .. } => true,
+        Overlay::Password(prompt) => match &prompt.purpose {
+            PasswordPurpose::SignIn { name, .. } => {
+                !is_same_account || name.as_str() == session.user
+            }
+            PasswordPurpose::Ticket { .. } => true,
+            PasswordPurpose::Current | PasswordPurpose::New { .. } => !is_same_account,
+        },
+        _ => false,
+    };
+    if is_pointless {
+        let user = sanitize_text(&session.user, false);
+        state.overlay = Overlay::LostRoom {
+            text: format!("You are signed in as {user} now, so the prompt has closed."),
+            typed: false,
+        };
+    }
 }
 
 /// Asks for the password of this account. Whatever the answer, the present user keeps their name.
@@ -282,7 +315,8 @@ fn cancel(state: &mut State) {
         let present = state.me.as_ref().map(|me| UserName::parse(&me.name));
         let present = present.and_then(Result::ok);
         let present = present.filter(|present| present != name);
-        if present.is_some() && state.is_online() {
+        let has_session = state.connection.status != ConnectionState::NeedsName;
+        if factor_prompt::return_to_session(state) || (present.is_some() && has_session) {
             return;
         }
         let name = match &prompt.purpose {
@@ -296,6 +330,11 @@ fn cancel(state: &mut State) {
 }
 
 fn submit(state: &mut State) {
+    // The prompt may have outlasted the connection that was secure.
+    let obstacle = match factor_prompt::check_connected(state) {
+        Ok(()) if !state.connection.is_secure => Some(NOT_SECURE),
+        outcome => outcome.err(),
+    };
     let Overlay::Password(prompt) = &mut state.overlay else {
         return;
     };
@@ -304,6 +343,10 @@ fn submit(state: &mut State) {
             let why = "The new password. Your other devices stay signed in.";
             *prompt = PasswordPrompt::new(PasswordPurpose::New { old: None }, why);
         }
+        return;
+    }
+    if let Some(why) = obstacle {
+        why.clone_into(&mut prompt.why);
         return;
     }
     let typed = std::mem::take(&mut prompt.typed);
@@ -394,6 +437,7 @@ fn is_confirmed(prompt: &mut PasswordPrompt, password: &Password) -> bool {
 }
 
 fn sign_in(state: &mut State, command: Command) {
+    state.sign_in.has_left_session |= state.is_online();
     state.overlay = Overlay::None;
     factor_prompt::remember(state, FactorPurpose::SignIn(Box::new(command.clone())));
     state.tell_client([command]);

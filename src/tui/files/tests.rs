@@ -47,6 +47,8 @@ impl TestClient {
         let path = format!("/tmp/{}", self.state.files.next_id());
         let file = Attachment::new("plan.png", path, 48_213);
         self.file_event(FileEvent::Opened(trigger, Ok(vec![file])));
+        // The user sees the file before the next Enter.
+        self.wait(1);
         source
     }
 
@@ -109,6 +111,63 @@ fn a_message_waits_for_its_file_and_has_the_nonce_of_the_upload() {
     assert_eq!(alice.sent_texts(), [text]);
     alice.acknowledge(&upload.1, 2);
     assert!(alice.state.files.unsent.is_empty());
+}
+
+#[test]
+fn a_double_enter_does_not_send_the_file_that_it_attaches() {
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    alice.submit("/file plan.png");
+    let FileJob::Open(_, trigger) = alice.job() else {
+        panic!("nothing is opened");
+    };
+    let file = Attachment::new("plan.png", "/tmp/plan.png".to_owned(), 48_213);
+    alice.file_event(FileEvent::Opened(trigger, Ok(vec![file])));
+    alice.press(KeyCode::Enter);
+    assert_eq!(alice.state.outbox.entries, []);
+}
+
+/// Returns a client without a connection, whose message "one" has a file, and is followed by "two".
+fn with_file_and_text_written_offline() -> TestClient {
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    alice.offline();
+    alice.submit("/file plan.png");
+    alice.open_file();
+    alice.submit("one");
+    alice.submit("two");
+    alice
+}
+
+#[test]
+fn messages_written_offline_keep_their_order_behind_a_file() {
+    let mut reconnected = with_file_and_text_written_offline();
+    let restarted = reconnected.restarted_after(1);
+    reconnected.online("n1");
+    for mut alice in [reconnected, restarted] {
+        alice.submit("three");
+        assert!(alice.sent_texts().is_empty());
+        let upload = alice.upload();
+        alice.finish(&upload, IMAGE);
+        let one = format!("one\n{}", own_line(&upload.1, IMAGE));
+        assert_eq!(alice.sent_texts(), [&one, "two", "three"]);
+    }
+}
+
+#[test]
+fn a_failed_upload_holds_up_no_message() {
+    let mut alice = with_file_and_text_written_offline();
+    alice.online("n1");
+    let (id, _) = alice.upload();
+    alice.refuse_upload(id, "too large");
+    assert_eq!(alice.sent_texts(), ["two"]);
+}
+
+#[test]
+fn a_page_and_a_message_for_another_room_do_not_wait_for_a_file() {
+    let mut alice = with_file_and_text_written_offline();
+    alice.state.me.as_mut().unwrap().member = true;
+    alice.submit("/urgent @bob help");
+    alice.submit("/msg bob hello");
+    assert_eq!(alice.sent_texts(), ["@bob help", "hello"]);
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Starts uploads, handles their results, and lets a message go once nodes have all its files.
+//! Starts uploads, and handles their results.
 
 use std::time::Duration;
 
@@ -71,7 +71,6 @@ pub(crate) fn follow_up(state: &mut State) {
         own.is_some() || message.words.is_none()
     });
     start_due(state);
-    outbox::send_uploaded(state);
 }
 
 fn start_due(state: &mut State) {

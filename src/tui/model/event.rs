@@ -154,6 +154,9 @@ pub enum OutboxChange {
     },
     Topic {
         topic: String,
+        /// The topic that the user saw, as for an edit.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        replaces: Option<String>,
     },
     /// `deferred_at` is the page's last snooze or handover that the user saw.
     Acknowledge {
@@ -173,7 +176,7 @@ impl OutboxChange {
             OutboxChange::React { emoji, .. } => {
                 parse_emoji(emoji).is_ok_and(|parsed| parsed == *emoji)
             }
-            OutboxChange::Topic { topic } => {
+            OutboxChange::Topic { topic, .. } => {
                 parse_topic(topic).is_ok_and(|parsed| parsed == *topic)
             }
         }
@@ -204,7 +207,7 @@ impl OutboxChange {
                 nonce,
                 after,
             },
-            OutboxChange::Topic { topic } => ClientFrame::Topic {
+            OutboxChange::Topic { topic, .. } => ClientFrame::Topic {
                 room,
                 topic,
                 nonce,

@@ -147,8 +147,8 @@ pub enum Overlay {
     None,
     /// The help, scrolled down to this row.
     Help { row: usize },
-    /// The notice that the user has lost the shown room, or has not reached another. The client drops what the user types while the
-    /// notice is open, so that the text does not go to another room. Enter closes the notice. If the user has typed
+    /// The notice that the user has lost the shown room or a prompt, or has not reached another room. The client drops
+    /// what the user types while the notice is open, so that the text does not go to the wrong room. Enter closes the notice. If the user has typed
     /// something (`typed`), closing needs a second Enter.
     LostRoom { text: String, typed: bool },
     /// The link with a new sign-in code or invitation.

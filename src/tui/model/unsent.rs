@@ -137,7 +137,7 @@ pub fn follow_up_label(state: &State, nonce: &Nonce) -> String {
 /// Returns the topic that the room will have when the outbox is empty, behind a label if the user has to wait for it.
 pub fn topic_of<'a>(state: &'a State, room: &'a TuiRoom) -> Cow<'a, str> {
     let waiting = changes(state).rev().find_map(|(own, change)| match change {
-        OutboxChange::Topic { topic } if own.room == room.name => Some((own, topic)),
+        OutboxChange::Topic { topic, .. } if own.room == room.name => Some((own, topic)),
         _ => None,
     });
     match waiting {

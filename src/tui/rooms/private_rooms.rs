@@ -115,14 +115,7 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) {
             now.clone_into(&mut own.room);
         }
     }
-    // The input history keeps the user's words that would be lost with the room.
-    let waiting = unsent::messages_in(state, room).map(|own| own.text().to_owned());
-    let panes = state.thread_panes().filter(|pane| pane.room.name == room);
-    let replies = panes.map(|pane| pane.room.composer.text());
-    let texts: Vec<String> = waiting.chain(replies).collect();
-    for text in texts.into_iter().filter(|text| !text.trim().is_empty()) {
-        state.input.sent_lines.push(text);
-    }
+    let kept = keep_unsent_words(state, at, now.is_none());
     let left = membership::close(state, at, None);
     // Without `Command::Leave`, the network client would join the room again on the next connection.
     state.tell_client(left.to_room_ref().map(|room| Command::Leave { room }));
@@ -132,21 +125,18 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) {
             let now = state.room().map_or(String::new(), |room| {
                 format!(" This is {} now.", room.title())
             });
-            let draft = left.composer.text();
-            let has_draft = !draft.trim().is_empty();
-            let kept = if has_draft {
-                " To see what you were writing there, press Up in an empty line."
-            } else {
-                ""
-            };
-            if has_draft {
-                state.input.sent_lines.push(draft);
-            }
             let text = format!("you are not in {title} any more.{kept}{now}");
             let typed = false;
             state.overlay = Overlay::LostRoom { text, typed };
         }
-        None => state.flash_news(format!("you are not in {title} any more")),
+        None => {
+            let text = format!("you are not in {title} any more");
+            if let Some(shown) = state.rooms.get(state.active).filter(|_| !kept.is_empty()) {
+                let note = (shown.name.clone(), format!("{text}.{kept}"));
+                state.outbox.unwritten_notes.push(note);
+            }
+            state.flash_news(text);
+        }
         Some(now) => {
             open_behind(state, &now);
             if let Some(at) = state.index_of(&now.to_string()) {
@@ -162,4 +152,29 @@ pub fn expelled(state: &mut State, room: &str, now: Option<&str>) {
     }
     state.save_outbox();
     state.save_rooms();
+}
+
+/// Puts the user's words that would be lost with a room into the input history, and returns the sentences that say so.
+fn keep_unsent_words(state: &mut State, at: usize, loses_draft: bool) -> String {
+    let room = &state.rooms[at];
+    let waiting = unsent::messages_in_view(state, &room.name, None);
+    let mut texts = Vec::from_iter(waiting.map(|own| own.text().to_owned()));
+    let not_sent = match texts.len() {
+        0 => String::new(),
+        1 => " 1 message was not sent.".to_owned(),
+        count => format!(" {count} messages were not sent."),
+    };
+    let panes = state
+        .thread_panes()
+        .filter(|pane| pane.room.name == room.name);
+    texts.extend(panes.map(|pane| pane.room.composer.text()));
+    texts.extend(loses_draft.then(|| room.composer.text()));
+    texts.retain(|text| !text.trim().is_empty());
+    if texts.is_empty() {
+        return not_sent;
+    }
+    for text in texts {
+        state.input.sent_lines.push(text);
+    }
+    format!("{not_sent} To see what you were writing there, press Up in an empty line.")
 }

@@ -83,6 +83,7 @@ mod tests {
             },
             OutboxChange::Topic {
                 topic: String::new(),
+                replaces: Some("tea".to_owned()),
             },
         ];
         let mut all = vec![OutboxContent::Message {

@@ -523,6 +523,6 @@ fn a_text_to_a_name_that_belongs_to_somebody_else_now_waits_for_another_enter() 
     alice.submit("/msg dave the key is under the mat");
     assert_eq!(sent_to(&mut alice), Vec::<String>::new());
     assert!(alice.screen().contains("dave is now a different person"));
-    alice.press(KeyCode::Enter);
+    alice.confirm();
     assert_eq!(sent_to(&mut alice), ["@dave"]);
 }

@@ -1,7 +1,8 @@
-//! Tests that the second half of a double Enter neither sends a draft nor confirms a question.
+//! Tests that the second half of a double Enter neither sends a draft nor answers a question.
 
 use std::time::Duration;
 
+use chat_protocol::server::Message;
 use crossterm::event::KeyCode;
 use serde_json::json;
 
@@ -91,4 +92,56 @@ fn a_double_enter_does_not_confirm_the_question_that_it_raises() {
     assert_eq!(writes_of_enter_after(&mut alice, 100), 0);
     alice.sees("edited elsewhere");
     assert_eq!(writes_of_enter_after(&mut alice, 1000), 1);
+}
+
+#[test]
+fn a_double_enter_does_not_send_the_draft_of_the_room_to_which_it_leads() {
+    for line in ["/join lobby", "/msg #lobby", "/forward lobby"] {
+        let mut alice = with_draft();
+        alice.ctrl('k');
+        alice.submit("/msg carol");
+        alice.receive_message(Message {
+            room: "@carol".to_owned(),
+            ..message(2, "carol", "between us")
+        });
+        alice.submit(line);
+        assert_eq!(writes_of_enter_after(&mut alice, 120), 0, "{line}");
+        assert_eq!(writes_of_enter_after(&mut alice, 1000), 1, "{line}");
+    }
+}
+
+#[test]
+fn a_double_enter_does_not_send_what_it_has_put_into_the_composer() {
+    let mut alice = TestClient::in_lobby(80, 24, vec![message(1, "bob", "a needle")]);
+    alice.submit("/forward lobby");
+    assert_eq!(writes_of_enter_after(&mut alice, 120), 0);
+    assert_eq!(writes_of_enter_after(&mut alice, 1000), 1);
+}
+
+#[test]
+fn a_double_enter_does_not_skip_the_current_password() {
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+    alice.state.connection.is_secure = true;
+    alice.state.me.as_mut().unwrap().member = true;
+    alice.submit("/password");
+    alice.press(KeyCode::Enter);
+    alice.sees("current password");
+}
+
+#[test]
+fn a_double_enter_neither_cancels_a_question_of_the_administration_nor_closes_its_result() {
+    let report = |line, question| json!({"type": "admin_report", "lines": [line], "credentials": [], "actions": [], "question": question});
+    let mut alice = TestClient::in_lobby(80, 24, Vec::new()).holding(&["admin_change"]);
+    alice.submit("/2fa required");
+    let question = json!({"button": "Require it", "severe": false, "change": {"action": "x"}});
+    alice.answer("admin_change", report("Really?", question));
+    alice.press(KeyCode::Enter);
+    alice.sees("Really?");
+    alice.press(KeyCode::Down);
+    alice.press(KeyCode::Enter);
+    alice.answer("admin_change", report("It is required.", json!(null)));
+    alice.press(KeyCode::Enter);
+    alice.sees("It is required.");
+    alice.confirm();
+    assert!(!alice.state.has_dialog());
 }

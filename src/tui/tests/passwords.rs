@@ -215,6 +215,7 @@ fn client_with_link(columns: u16, rows: u16) -> TestClient {
     alice.state.theme = Theme::new(Ground::Terminal, true);
     alice.submit("/code");
     receive_link(&mut alice);
+    alice.wait(1);
     alice
 }
 
@@ -423,6 +424,57 @@ fn a_person_signs_in_with_nick_if_the_name_belongs_to_a_member() {
         password: password("sesame at five"),
     };
     assert!(alice.take_commands().contains(&sign_in));
+}
+
+#[test]
+fn a_member_only_hears_that_a_name_is_taken() {
+    let mut alice = secure_client().holding(&["nick"]);
+    alice.state.me.as_mut().unwrap().member = true;
+    alice.submit("/nick bob");
+    let re = alice.request_id(|frame| matches!(frame, ClientFrame::Nick { .. }));
+    alice.receive_answer(re, member_refusal(ErrorCode::NameTaken, "taken").into());
+    assert!(!alice.state.has_dialog());
+    assert!(alice.flash().starts_with("the name bob is taken"));
+}
+
+#[test]
+fn cancelling_after_a_wrong_password_returns_to_the_session_that_the_attempt_has_ended() {
+    let mut alice = secure_client();
+    alice.submit("/signin bob");
+    alice.submit(PASSWORD);
+    alice.client_event(ClientEvent::NameRefused {
+        name: UserName::parse("bob").unwrap(),
+        error: member_refusal(ErrorCode::BadPassword, "wrong").into(),
+    });
+    alice.take_commands();
+    alice.press(KeyCode::Esc);
+    assert!(!alice.state.has_dialog());
+    let own_name = Command::Name(UserName::parse("alice").unwrap());
+    assert_eq!(alice.take_commands(), [own_name]);
+}
+
+#[test]
+fn a_password_is_not_sent_after_a_reconnect_to_where_others_could_read_it() {
+    let mut alice = secure_client().holding(&["password"]);
+    alice.submit("/password");
+    alice.submit(PASSWORD);
+    alice.offline();
+    alice.state.connection.is_secure = false;
+    alice.online("n2");
+    alice.submit(PASSWORD);
+    assert_eq!(sent_password(&mut alice), None);
+    alice.sees("others could read a password");
+}
+
+#[test]
+fn a_password_prompt_of_another_account_gives_way_to_a_notice_that_takes_the_keys() {
+    let mut alice = secure_client();
+    alice.submit("/password");
+    alice.offline();
+    alice.online_as("zoe", "n1");
+    alice.submit(PASSWORD);
+    alice.sees("You are signed in as zoe now");
+    assert_eq!(alice.sent_writes(), []);
 }
 
 #[test]

@@ -41,7 +41,7 @@ fn changes_made_offline_are_sent_with_the_same_nonces_after_a_restart() {
     let mut alice = TestClient::in_lobby(80, 24, first);
     alice.offline();
     alice.submit("/react 🎉");
-    alice.submit("/topic tea and cake");
+    alice.submit("/react 👀");
     alice.submit("/react 👍");
     alice.submit("/delete");
     assert!(alice.screen().contains("4 waiting"), "{}", alice.screen());
@@ -236,9 +236,9 @@ fn the_client_starts_in_the_last_shown_room_unless_the_user_left_it() {
 #[test]
 fn unsent_messages_of_an_earlier_run_are_sent_before_new_ones() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
-    alice.offline();
     alice.submit("first");
     alice.submit("/topic tea");
+    alice.offline();
     alice.wait(1);
     alice.submit("second");
     let left = saved_unsent(&mut alice);

@@ -61,6 +61,21 @@ fn a_room_to_which_somebody_has_added_the_user_opens_behind_the_shown_one() {
 }
 
 #[test]
+fn the_user_learns_that_a_waiting_message_is_lost_with_its_room() {
+    for shown in ["&leads", "lobby"] {
+        let mut alice = TestClient::in_lobby(160, 24, Vec::new());
+        alice.receive_frame(invited("&leads"));
+        alice.submit("/join &leads");
+        alice.receive_frame(room_frame("&leads"));
+        alice.submit("for the leads");
+        alice.submit(&format!("/join {shown}"));
+        alice.receive_frame(expelled("&leads", None));
+        alice.wait(60);
+        alice.sees("any more. 1 message was not sent.");
+    }
+}
+
+#[test]
 fn nothing_stays_on_the_screen_of_a_room_that_the_user_was_taken_out_of() {
     let mut alice = TestClient::in_lobby(100, 24, Vec::new());
     alice.receive_frame(invited("&leads"));

@@ -12,7 +12,7 @@ use super::{incoming, live_lists, node_frames};
 use crate::dialogs::{former_user, password_prompt};
 use crate::model::live_list::ListChange;
 use crate::model::room::Membership;
-use crate::model::state::{ConnectionState, Me, Overlay, State};
+use crate::model::state::{ConnectionState, Me, State};
 use crate::model::timeline::HistoryEdge;
 use crate::offline::{other_server, sync};
 use crate::people::notify;
@@ -104,6 +104,7 @@ fn connected(state: &mut State, session: Session) {
     let away = state.me.as_ref().is_some_and(|me| me.away);
     let renamed = state.me.as_ref().is_some_and(|me| me.name != session.user);
     let is_other_user = state.me.as_ref().is_some_and(|me| me.uid != session.uid);
+    password_prompt::session_opened(state, &session);
     if other_server::session_opened(state, &session.uid) || is_other_user {
         forget_previous_user(state);
     }
@@ -135,9 +136,7 @@ fn connected(state: &mut State, session: Session) {
     state.rank = session.rank;
     state.sign_in.ticket = None;
     state.account.factor = Default::default();
-    if matches!(state.overlay, Overlay::Name { .. } | Overlay::Password(_)) {
-        state.overlay = Overlay::None;
-    }
+    state.sign_in.has_left_session = false;
     state.connection.last_ping_at = None;
     // The answer to each `join` says it again.
     for room in &mut state.rooms {
@@ -151,7 +150,7 @@ fn connected(state: &mut State, session: Session) {
         outbox::send_all(state);
         look_up_code_at_start(state);
     }
-    held_edits::compare_all(state);
+    held_edits::compare_messages(state);
     // Send the read markers before the request for the unread counts, which the node computes from them.
     read_marker::resend_markers(state, another);
     counts::session_started(state);

@@ -55,7 +55,7 @@ use crate::rooms::{links, places};
 use crate::rows::screen;
 use crate::threads::{pane, summaries};
 use crate::unread::{counts, marks};
-use crate::writing::{pins, sending};
+use crate::writing::{changes, held_edits, outbox, pins, sending};
 use crate::{conversation, monitor};
 
 /// The time between two measurements of the round trip time to the node.
@@ -183,6 +183,9 @@ fn follow_up(state: &mut State, is_frequent: bool) {
     back::follow_up(state);
     pane::follow_up(state);
     uploading::follow_up(state);
+    outbox::send_ready(state);
+    held_edits::compare_topics(state);
+    changes::write_notes(state);
     live_lists::follow_up(state);
     opening::follow_up(state);
     selection::keep_visible(state, is_frequent);

@@ -7,7 +7,7 @@ use chat_protocol::accounts::Access;
 use chat_protocol::{Re, Response, ServerFrame};
 
 use super::{attention_sync, incoming, responses, retention, room_answers, user_activity};
-use crate::controls::switcher;
+use crate::controls::{submit, switcher};
 use crate::dialogs::{answers, factor_prompt};
 use crate::model::room::Membership;
 use crate::model::state::asking::{Handler, Pending};
@@ -28,7 +28,16 @@ const SIGN_ON_REMINDER: Duration = Duration::from_hours(12);
 
 pub(super) fn handle(state: &mut State, Response { frame, re }: Response) {
     if let Some(pending) = state.take_pending(re.as_ref()) {
+        let is_rejected = matches!(frame, ServerFrame::Error(_));
+        let flash = state.flash.clone();
         answer(state, pending, Some(frame));
+        // A handler that shows no reason has found another way, or has a place of its own for the error.
+        if let Some(Re::Number(id)) = re
+            && is_rejected
+            && state.flash != flash
+        {
+            submit::return_rejected(state, id);
+        }
         return;
     }
     let is_subscription = re == state.monitor.subscription.map(Re::Number);

@@ -165,16 +165,17 @@ pub(super) fn topic_changed(state: &mut State, topic: TopicChanged) {
         }
         room.mark_received(&topic.origin, topic.seq);
         let user = sanitize_text(&topic.user, false);
-        let text = if topic.topic.is_empty() {
-            format!("{user} cleared the topic")
-        } else {
-            format!(
-                "{user} set the topic: {}",
-                sanitize_text(&topic.topic, false)
-            )
-        };
+        let has_set = format!("{user} set the topic: ");
+        if !topic.topic.is_empty() {
+            let text = has_set + &sanitize_text(&topic.topic, false);
+            room.timeline.add_note(now, text, false);
+        } else if !room.topic.is_empty() {
+            // Erasing a person clears their topic in their name, and the frame does not tell the two cases apart.
+            room.timeline.remove_notes_beginning_with(&has_set);
+            let text = "the topic was cleared".to_owned();
+            room.timeline.add_note(now, text, false);
+        }
         room.topic = topic.topic;
-        room.timeline.add_note(now, text, false);
     }
 }
 

@@ -8,11 +8,12 @@ use chat_protocol::{MessageId, Nonce};
 use super::outbox;
 use crate::model::event::{OutboxChange, OutboxContent, OutboxEntry};
 use crate::model::outcome::Outcome;
-use crate::model::room::TuiRoom;
+use crate::model::room::{Membership, TuiRoom};
 use crate::model::state::State;
 use crate::model::timeline::HistoryEdge;
 use crate::model::unsent;
 use crate::reading::refresh;
+use crate::text::sanitize::sanitize_text;
 
 /// Submits an edit, deletion, reaction or topic change in the shown room.
 ///
@@ -56,14 +57,36 @@ pub fn refused(state: &mut State, nonce: &Nonce, error: &ErrorFrame) {
         return;
     }
     let text = format!("{} was rejected: {}", change.name(), error.message);
-    let now = state.now;
-    match state.find(&room) {
-        Some(room) if room.timeline.newer == HistoryEdge::End => {
-            room.timeline.add_note(now, text, true);
-        }
-        Some(_) | None => state.flash_news(text),
-    }
+    report_dropped(state, room, &text);
     state.save_outbox();
+}
+
+/// Says in a note that a change is dropped. The note stays, because the user may not be looking at this moment.
+pub(super) fn report_dropped(state: &mut State, room: String, text: &str) {
+    let text = sanitize_text(text, true);
+    let shown = state.room().filter(|_| state.thread.is_none());
+    if !shown.is_some_and(|shown| shown.name == room && keeps_notes(shown)) {
+        state.flash_news(text.clone());
+    }
+    state.outbox.unwritten_notes.push((room, text));
+}
+
+/// Writes those notes once their rooms can keep them. The client calls this after each event.
+pub(crate) fn write_notes(state: &mut State) {
+    for (name, text) in std::mem::take(&mut state.outbox.unwritten_notes) {
+        let now = state.now;
+        match state.find(&name) {
+            Some(room) if keeps_notes(room) => room.timeline.add_note(now, text, true),
+            Some(_) => state.outbox.unwritten_notes.push((name, text)),
+            None => {}
+        }
+    }
+}
+
+/// A room's first messages replace its timeline, and a note needs the newest messages.
+fn keeps_notes(room: &TuiRoom) -> bool {
+    let awaits_join = room.fresh && !room.is_direct() && room.membership == Membership::Joining;
+    !awaits_join && !room.is_loading() && room.timeline.newer == HistoryEdge::End
 }
 
 /// Removes a change from the outbox and returns it with its room.

@@ -1,6 +1,9 @@
 //! The outbox: the user's messages and changes (such as edits and reactions) that no node has acknowledged, oldest
 //! first. The client sends them, and saves them in a file. Entries that are still unsent when the program ends are sent
 //! after the next start.
+//!
+//! Messages that were written without a connection keep their order. With a connection, a message may overtake one whose
+//! files are being uploaded, so that a large file does not hold up a conversation.
 
 use chat_client::Command;
 use chat_protocol::{ClientFrame, Nonce, RoomRef, Text, Ts};
@@ -11,6 +14,7 @@ use crate::model::event::{OutboxContent, OutboxEntry};
 use crate::model::files::Files;
 use crate::model::outcome::Outcome;
 use crate::model::state::State;
+use crate::model::unsent;
 use crate::rooms::membership;
 
 impl OutboxEntry {
@@ -21,7 +25,7 @@ impl OutboxEntry {
 
     /// Returns `None` while the message waits for its files, or the edit is held back, and for an acknowledgement.
     pub(super) fn write_command(&mut self, files: &mut Files, now: Ts) -> Option<Command> {
-        if self.held_edit().is_some() {
+        if self.is_held_edit() {
             return None;
         }
         if let (Some(files), OutboxContent::Message { text, .. }) =
@@ -107,10 +111,31 @@ pub(crate) fn submit_as(state: &mut State, nonce: Nonce, what: OutboxContent) ->
         failed: None,
         what,
     };
-    let write = own.write_command(&mut state.files, state.now);
+    let write = if has_to_queue(state, &own) {
+        state.outbox.queued.insert(own.nonce.clone());
+        None
+    } else {
+        own.write_command(&mut state.files, state.now)
+    };
     state.outbox.entries.push(own);
     send_and_save(state, write);
     Ok(())
+}
+
+fn has_to_queue(state: &State, new: &OutboxEntry) -> bool {
+    let mut earlier = unsent::messages_in_view(state, &new.room, None);
+    let holds_up = |own: &OutboxEntry| {
+        state.outbox.queued.contains(&own.nonce)
+            || (!state.has_node() && awaits_upload(&state.files, own))
+    };
+    new.is_message() && earlier.any(holds_up)
+}
+
+fn awaits_upload(files: &Files, own: &OutboxEntry) -> bool {
+    own.failed.is_none()
+        && files
+            .of_message(&own.nonce)
+            .is_some_and(|files| !files.is_sent)
 }
 
 /// Submits a message or a change in any room, and joins that room if necessary.
@@ -137,24 +162,33 @@ pub(crate) fn submit_in_their_rooms(state: &mut State, mut entries: Vec<OutboxEn
     send_and_save(state, writes);
 }
 
-/// Sends the messages whose files have all been uploaded by now.
-pub(crate) fn send_uploaded(state: &mut State) {
+/// Sends the messages whose files have all been uploaded by now, and the queued ones whose turn has come. The client
+/// calls this after each event.
+pub(crate) fn send_ready(state: &mut State) {
     let Some(me) = &state.me else {
         return;
     };
+    let queued = std::mem::take(&mut state.outbox.queued);
+    if queued.is_empty() && state.files.unsent.is_empty() {
+        return;
+    }
+    // A page does not wait for a file.
+    let is_page = |own: &OutboxEntry| {
+        let mut follow_ups = state.device.follow_ups.iter();
+        follow_ups.any(|follow_up| {
+            follow_up.nonce == own.nonce && matches!(follow_up.kind, FollowUpKind::Urgent)
+        })
+    };
     let mut writes = Vec::new();
     let mut has_failed = false;
-    for own in state
-        .outbox
-        .entries
-        .iter_mut()
-        .filter(|own| own.failed.is_none())
-    {
-        if state
-            .files
-            .of_message(&own.nonce)
-            .is_none_or(|files| files.is_sent)
-        {
+    let mut uploading_rooms = Vec::new();
+    for own in &mut state.outbox.entries {
+        let is_queued = own.failed.is_none() && queued.contains(&own.nonce);
+        if is_queued && uploading_rooms.contains(&own.room) && !is_page(own) {
+            state.outbox.queued.insert(own.nonce.clone());
+            continue;
+        }
+        if !is_queued && !awaits_upload(&state.files, own) {
             continue;
         }
         if own.uid.as_ref() == Some(&me.uid) {
@@ -163,6 +197,9 @@ pub(crate) fn send_uploaded(state: &mut State) {
             own.failed = Some("you are another user now".to_owned());
         }
         has_failed |= own.failed.is_some();
+        if awaits_upload(&state.files, own) {
+            uploading_rooms.push(own.room.clone());
+        }
     }
     if !has_failed && writes.is_empty() {
         return;
@@ -250,12 +287,21 @@ pub fn send_all(state: &mut State) {
         state.flash_news("changes that were not sent are dropped: you are another user now");
         state.save_outbox();
     }
+    state.outbox.queued.clear();
+    let mut uploading_rooms = Vec::new();
     for own in &mut state.outbox.entries {
         if is_anothers(own) {
             own.failed = Some("you are another user now".to_owned());
         } else if own.failed.is_none() {
             own.uid.clone_from(&uid);
+            if own.is_message() && uploading_rooms.contains(&own.room) {
+                state.outbox.queued.insert(own.nonce.clone());
+                continue;
+            }
             writes.extend(own.write_command(&mut state.files, state.now));
+            if awaits_upload(&state.files, own) {
+                uploading_rooms.push(own.room.clone());
+            }
         }
     }
     state.tell_client(writes);

@@ -12,7 +12,7 @@ use chat_protocol::typed_line::TypedLine;
 use chat_protocol::{MessageId, Nonce, Text};
 
 use super::changes;
-use super::held_edits;
+use super::held_edits::{self, Subject};
 use super::outbox;
 use crate::conversation;
 use crate::input::composer::Purpose;
@@ -96,7 +96,7 @@ pub fn edit(state: &mut State, id: MessageId, text: &str) -> Outcome {
         return Ok(());
     }
     let replaces = present
-        .filter(|_| held_edits::has_to_wait(state, &id))
+        .filter(|_| held_edits::has_to_wait(state, &Subject::Message(id.clone())))
         .map(str::to_owned);
     changes::submit(state, OutboxChange::Edit { id, text, replaces })
 }

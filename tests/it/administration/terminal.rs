@@ -41,7 +41,7 @@ fn choose(terminal: &mut Terminal, label: &str) {
             row_of(screen, &["› "]).is_some_and(|now| Some(now) != at)
         });
     }
-    terminal.press("\r");
+    terminal.press_enter_anew();
 }
 
 #[tokio::test(flavor = "multi_thread")]

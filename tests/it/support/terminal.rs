@@ -122,6 +122,11 @@ impl Terminal {
         self.press("\r");
     }
 
+    /// Presses Enter so that the client cannot take it for the second half of a double Enter: after F11, which does nothing.
+    pub fn press_enter_anew(&mut self) {
+        self.press("\x1b[23~\r");
+    }
+
     pub fn create_room(&mut self, name: &str) {
         self.say(&format!("/join {name}"));
         self.wait_for_text("creates it");

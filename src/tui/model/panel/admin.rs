@@ -37,6 +37,8 @@ pub(crate) struct AdminPanel {
     pub at: usize,
     /// The last one is shown.
     pub screens: Vec<Screen>,
+    /// How many screens the panel has opened so far.
+    screens_opened: usize,
     /// The id of the request for the next screen.
     pub awaited: Option<i64>,
     pub problem: Option<String>,
@@ -54,6 +56,8 @@ pub(crate) enum Loading {
 
 #[derive(Clone, Debug)]
 pub(crate) struct Screen {
+    /// Tells this screen from one that replaces it.
+    pub serial: usize,
     pub content: Content,
     pub at: usize,
     /// The first visible row of a text that does not fit.
@@ -95,6 +99,7 @@ impl AdminPanel {
             open_row: None,
             at: 0,
             screens: Vec::new(),
+            screens_opened: 0,
             awaited: None,
             problem: None,
         }
@@ -159,7 +164,9 @@ impl AdminPanel {
     }
 
     pub(crate) fn push(&mut self, content: Content) {
+        self.screens_opened += 1;
         self.screens.push(Screen {
+            serial: self.screens_opened,
             content,
             at: 0,
             scroll: 0,

@@ -2,11 +2,13 @@
 
 use std::collections::HashMap;
 use std::mem::Discriminant;
+use std::ops::Range;
 
 use chat_protocol::{MessageId, Ts};
 use ratatui::layout::Position;
 
 use super::{Overlay, State};
+use crate::input::composer::Composer;
 use crate::input::keys::Action;
 use crate::model::files::uploads::Place;
 use crate::model::moving_target::MovingTarget;
@@ -19,6 +21,8 @@ pub(crate) struct Intent {
     pub command: Option<CommandTargets>,
     /// The messages on which the keys act that choose their target themselves.
     pub key_targets: HashMap<Action, MovingTarget<MessageId>>,
+    /// The composer's last line, if that was a command.
+    pub submitted: Option<SubmittedCommand>,
     /// The cell of a recent click, which a second click may hit again.
     pub clicked: Option<ClickedCell>,
     /// Set while the last input is an Enter.
@@ -50,6 +54,23 @@ pub(crate) struct PressedEnter {
     pub dialog: Option<DialogKind>,
     /// The value of [`Intent::to_confirm`].
     pub question: Option<String>,
+    pub draft: Option<SendableDraft>,
+}
+
+/// The content of a composer that is not empty.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct SendableDraft {
+    pub place: Option<Place>,
+    pub text: String,
+    pub has_files: bool,
+}
+
+/// A command that has left the composer, and returns to it if the node rejects one of its requests.
+#[derive(Clone, Debug)]
+pub(crate) struct SubmittedCommand {
+    pub request_ids: Range<i64>,
+    pub place: Option<Place>,
+    pub composer: Composer,
 }
 
 /// The kind of the overlay or panel that takes the keys.
@@ -57,6 +78,8 @@ pub(crate) struct PressedEnter {
 pub(crate) enum DialogKind {
     Overlay(Discriminant<Overlay>),
     Panel(Discriminant<Panel>),
+    /// A form, question or result of `/admin`, by its serial number.
+    AdminScreen(usize),
 }
 
 /// The target of a click on a cell.

@@ -22,6 +22,8 @@ pub(crate) struct SignIn {
     /// The password that the user has just chosen. Some users type it a second time into the composer, and the client
     /// must not send it as a message.
     pub chosen_password: Option<Password>,
+    /// Whether a sign-in with a password has ended an open session, to which the user returns by cancelling.
+    pub has_left_session: bool,
     /// The guest account that the user has left by signing in with a code, if any.
     pub former: FormerUsers,
 }

@@ -101,6 +101,11 @@ impl Timeline {
             .retain(|_, item| !matches!(item, Item::Note(note) if note.text == text));
     }
 
+    pub(crate) fn remove_notes_beginning_with(&mut self, start: &str) {
+        self.items
+            .retain(|_, item| !matches!(item, Item::Note(note) if note.text.starts_with(start)));
+    }
+
     /// Adds rows of the timelines of loaded pages, each at its time.
     pub(crate) fn add_page_events(&mut self, events: Vec<PageEvent>) {
         // This origin sorts after those of messages, and before that of the other notices.

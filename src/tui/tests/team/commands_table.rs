@@ -80,6 +80,8 @@ fn after(line: &str, room: Option<&str>) -> TestClient {
     }
     alice.join(room);
     alice.joined(room, messages, false);
+    // The next Enter is not the second half of a double press.
+    alice.state.intent.last_enter = None;
     alice.take_requests();
     alice.take_effects();
     alice.state.composer_mut().set_text(line);

@@ -50,6 +50,29 @@ fn the_user_is_told_of_a_refusal_and_of_a_node_that_is_too_old() {
 }
 
 #[test]
+fn a_command_that_the_node_rejects_returns_to_the_composer_with_the_reason() {
+    let pause = ("/pause monitor 25h db1", "admin_change");
+    for (command, kind) in AWAITED.iter().chain([&pause]) {
+        let mut alice = after(command, &[kind]);
+        alice.refuse(kind, "forbidden", "not today");
+        // A list shows the reason itself.
+        if !alice.state.has_dialog() {
+            alice.wait(60);
+            alice.sees("not today");
+            assert_eq!(alice.state.composer().text().trim_end(), *command);
+        }
+    }
+}
+
+#[test]
+fn a_rejected_command_does_not_replace_what_the_user_has_typed_since() {
+    let mut alice = after("/pause monitor 25h", &["admin_change"]);
+    alice.type_text("hello");
+    alice.refuse("admin_change", "forbidden", "not today");
+    assert_eq!(alice.state.composer().text(), "hello");
+}
+
+#[test]
 fn a_list_whose_second_page_is_lost_is_not_shown_as_complete() {
     let mut alice = after("/room archived", &["archived_rooms"]);
     alice.answer(

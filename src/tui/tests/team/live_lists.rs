@@ -316,3 +316,13 @@ fn a_member_is_online_without_having_the_private_room_open() {
     alice.sees("● bob");
     alice.sees("○ ivo");
 }
+
+#[test]
+fn the_topic_of_an_erased_person_leaves_the_screen() {
+    let mut alice = in_lobby(Vec::new());
+    for (seq, topic) in [(5, "my phone is 555"), (6, ""), (7, "")] {
+        alice.hear(json!({"type": "topic", "room": "lobby", "topic": topic, "user": "bob", "ts": 0, "origin": "n1-a", "seq": seq}));
+    }
+    alice.does_not_see("555");
+    assert_eq!(alice.screen().matches("the topic was cleared").count(), 1);
+}

@@ -48,6 +48,16 @@ fn a_setup_asks_again_only_for_what_was_wrong() {
 }
 
 #[test]
+fn a_setup_keeps_its_key_after_a_lost_answer() {
+    let mut alice = setting_up("Acme");
+    alice.submit("111111");
+    alice.lose("second_factor");
+    alice.submit("222222");
+    assert_eq!(alice.request("second_factor").unwrap()["setup"], "1");
+    assert!(alice.sent_writes().is_empty());
+}
+
+#[test]
 fn a_setup_says_when_the_window_is_too_small_for_its_qr_code() {
     let alice = setting_up("Acme");
     alice.sees("Scan this");

@@ -12,7 +12,7 @@ use super::*;
 use crate::model::event::TuiEvent;
 use crate::model::files::previews::Viewer;
 use crate::model::panel::Panel;
-use crate::model::panel::admin::{AdminPanel, Content};
+use crate::model::panel::admin::{AdminPanel, Content, input_with};
 use crate::model::state::Overlay;
 use crate::test_support::sample_size::sample_size;
 
@@ -23,7 +23,7 @@ const WORDS: &str = "added it to the wiki good odd add dd did yes y no ok delete
 
 /// The requests of panels and keys. Their answers do not matter here.
 const HELD: &str = "admin_list conversation create find follow_thread followed_threads history locate mark_unread mentions \
-    room_files save saved second_factor stats thread thread_state ticket unpin";
+    password profile room_files save saved second_factor stats thread thread_state ticket unpin";
 
 /// A way into a state of the client. The flag says whether typing there writes in the composer.
 type Scene = (&'static str, bool, fn(&mut TestClient));
@@ -64,6 +64,11 @@ const SCENES: &[Scene] = &[
     ("the monitor", false, |alice| alice.press(KeyCode::F(2))),
     ("the monitor's help", false, |alice| { alice.press(KeyCode::F(2)); alice.type_text("?") }),
     ("a password", false, |alice| alice.submit("/password")),
+    ("a new password", false, |alice| { alice.submit("/password"); alice.submit("sesame at four") }),
+    ("a sign-in", false, |alice| alice.submit("/signin bob")),
+    ("a setup of the second factor", false, set_up_second_factor),
+    ("a command in the switcher", false, |alice| { alice.ctrl('k'); alice.type_text("/status ") }),
+    ("a form", false, open_form),
     ("a code of the second factor", false, |alice| alice.submit("/2fa off")),
     ("a name", false, |alice| alice.state.ask_name("alice", "who are you?")),
     ("the administration", false, |alice| alice.submit("/admin")),
@@ -87,7 +92,27 @@ fn owner() -> TestClient {
     let mut alice = with_oncall_group(messages()).holding(&Vec::from_iter(HELD.split(' ')));
     alice.state.rank = Rank::Owner;
     alice.state.me.as_mut().unwrap().admin = true;
+    alice.state.connection.is_secure = true;
     alice
+}
+
+fn set_up_second_factor(alice: &mut TestClient) {
+    alice.submit("/2fa on");
+    let setup =
+        json!({"id": "1", "key": "GEZDGNBV", "url": "otpauth://totp/alice", "recovery_codes": []});
+    alice.answer(
+        "second_factor",
+        json!({"type": "second_factor", "on": false, "recovery_codes_left": 0, "due": false, "has_password": false, "setup": setup}),
+    );
+}
+
+fn open_form(alice: &mut TestClient) {
+    let field = json!({"key": "name", "label": "Name", "kind": "text", "hint": "", "choices": []});
+    let form = json!({"label": "Create", "change": {"action": "create"}, "fields": [field]});
+    let mut panel = AdminPanel::new(None);
+    let inputs = vec![input_with(None)];
+    panel.push(Content::Form(serde_json::from_value(form).unwrap(), inputs));
+    alice.state.panel = Some(Panel::Admin(Box::new(panel)));
 }
 
 fn on_message(alice: &mut TestClient, keys: &str) {
@@ -282,6 +307,64 @@ fn after_a_click_or_a_panel_typing_writes_text() {
                 "{scene}: {writes:?}"
             );
         }
+    }
+}
+
+/// Returns each scene that has a dialog with a text field, after the user has typed this text there.
+fn dialogs_with(text: &str) -> Vec<(&'static str, TestClient)> {
+    let mut dialogs = Vec::new();
+    for (scene, _, reach) in SCENES {
+        let mut alice = owner();
+        reach(&mut alice);
+        alice.type_text(text);
+        if alice.state.has_dialog() && shows_input(&alice, text) {
+            dialogs.push((*scene, alice));
+        }
+    }
+    assert!(dialogs.len() >= 10, "only {} dialogs", dialogs.len());
+    dialogs
+}
+
+fn shows_input(alice: &TestClient, text: &str) -> bool {
+    let screen = alice.screen();
+    let is_shown = screen.contains(text) || screen.contains(&"•".repeat(text.len()));
+    is_shown && alice.state.composer().is_empty()
+}
+
+#[test]
+fn a_dialog_survives_a_reconnect_with_what_was_typed() {
+    for (scene, mut alice) in dialogs_with("swordfish") {
+        alice.offline();
+        alice.online("n2");
+        alice.type_text("es");
+        // A session ends the prompt for a name, but its keys must not reach the composer either.
+        let is_kept = match scene {
+            "a name" => alice.state.composer().is_empty(),
+            _ => shows_input(&alice, "swordfishes"),
+        };
+        assert!(is_kept, "{scene}:\n{}", alice.screen());
+    }
+}
+
+#[test]
+fn enter_without_a_connection_keeps_a_dialog_with_what_was_typed() {
+    for (scene, mut alice) in dialogs_with("swordfish") {
+        // Enter closes the help, and a name needs no connection.
+        if matches!(
+            alice.state.overlay,
+            Overlay::Help { .. } | Overlay::Name { .. }
+        ) {
+            continue;
+        }
+        alice.offline();
+        // In a form, the first Enter leads to the button.
+        alice.confirm();
+        alice.confirm();
+        assert!(
+            shows_input(&alice, "swordfish"),
+            "{scene}:\n{}",
+            alice.screen()
+        );
     }
 }
 

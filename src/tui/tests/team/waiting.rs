@@ -149,11 +149,55 @@ fn an_edit_made_offline_does_not_overwrite_one_from_another_device() {
     let mut alice = reconnected_after_two_edits("from the phone");
     assert_eq!(alice.sent_writes(), []);
     assert_eq!(alice.state.outbox.entries, []);
-    assert!(
-        alice.flash().contains("edited elsewhere"),
-        "{}",
-        alice.flash()
+    alice.wait(60);
+    alice.reads("edited elsewhere meanwhile. You wrote: yours");
+}
+
+#[test]
+fn the_note_about_a_dropped_edit_waits_for_the_room_to_load_after_a_restart() {
+    let mut before = with_two_messages();
+    before.offline();
+    before.submit("/edit ours");
+    let mut alice = in_team(&["lobby"]).holding(&["linked_message"]);
+    alice.restore_outbox(&before.state.outbox.entries);
+    alice.online("n1");
+    let edited = message(1, "alice", "from the phone");
+    alice.answer(
+        "linked_message",
+        json!({"type": "linked_message", "message": edited}),
     );
+    alice.enter_lobby(vec![edited], false);
+    alice.reads("You wrote: ours");
+}
+
+/// Sets two topics without a connection. The room then has this one.
+fn rejoined_after_two_topics(present: &str) -> TestClient {
+    let mut alice = with_two_messages();
+    alice.offline();
+    alice.submit("/topic tea");
+    alice.submit("/topic coffee");
+    alice.node.room("lobby").topic = present.to_owned();
+    alice.online("n1");
+    assert_eq!(alice.sent_writes(), []);
+    alice.rejoin_lobby(chat_protocol::VersionVector::new());
+    alice
+}
+
+#[test]
+fn topics_set_offline_are_sent_in_their_order_if_the_topic_is_unchanged() {
+    let writes = json!(rejoined_after_two_topics("").sent_writes());
+    assert_eq!(
+        [&writes[0]["topic"], &writes[1]["topic"]],
+        ["tea", "coffee"]
+    );
+}
+
+#[test]
+fn a_topic_set_offline_does_not_overwrite_a_newer_one() {
+    let mut alice = rejoined_after_two_topics("cake");
+    assert_eq!(alice.sent_writes(), []);
+    assert_eq!(alice.state.outbox.entries, []);
+    alice.reads("changed to \"cake\" meanwhile. You wrote: /topic coffee");
 }
 
 #[test]

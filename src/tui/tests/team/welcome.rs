@@ -38,7 +38,7 @@ fn the_owners_first_screen_leads_to_rooms_the_invitation_and_notifications() {
     let report = json!({"type": "admin_report", "lines": ["Everybody can join."], "credentials": [link], "actions": []});
     alice.answer("admin_change", report);
     alice.sees("Everybody can join.");
-    alice.press(KeyCode::Enter);
+    alice.confirm();
     assert!(alice.take_effects().contains(&Effect::Copy(url.to_owned())));
 }
 

@@ -86,7 +86,7 @@ async fn a_message_is_forwarded_with_a_copy_of_its_file() {
     }
     terminal.say("/forward ops");
     terminal.wait_for_room("#ops");
-    terminal.press("\r");
+    terminal.press_enter_anew();
     let copy = bea.next_where("the copy", |it| it["from"] == "sam").await;
     let text = copy["text"].as_str().unwrap();
     assert_ne!(texts(&bea.join("lobby").await), [text]);
