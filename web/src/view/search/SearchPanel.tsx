@@ -55,6 +55,11 @@ export function SearchPanel(): JSX.Element {
   );
   // The results follow the checkbox's label, also when the user goes to another room.
   createEffect(on(scope, (room) => room !== search.room && submit()));
+  const searchEverywhere = () => {
+    setOnlyCurrentRoom(false);
+    // The clicked button disappears.
+    input.focus();
+  };
   const refresh = () => run(refreshResults);
   useListChanges(state, { messages: () => search.results, reload: refresh });
   onMount(refresh);
@@ -118,7 +123,7 @@ export function SearchPanel(): JSX.Element {
           </label>
         </Show>
       </form>
-      <SearchResults query={search.query} />
+      <SearchResults query={search.query} searchEverywhere={searchEverywhere} />
     </aside>
   );
 }
@@ -126,7 +131,7 @@ export function SearchPanel(): JSX.Element {
 /** How far the results of a search were scrolled, for the return to them. */
 let scrolled = { serial: -1, top: 0 };
 
-function SearchResults(props: { query: string }): JSX.Element {
+function SearchResults(props: { query: string; searchEverywhere: () => void }): JSX.Element {
   const { state, run } = useChat();
   const search = state.search;
   let view!: HTMLDivElement;
@@ -136,6 +141,8 @@ function SearchResults(props: { query: string }): JSX.Element {
     if (isLoading() && search.results.length === 0) return "Searching…";
     if (search.phase === "idle" || search.problem !== null) return "";
     const count = search.results.length;
+    if (count === 0 && search.room !== null)
+      return `Nothing was found in ${sanitizeLine(placeName(state, search.room))}.`;
     if (count === 0) return "Nothing was found in the rooms and conversations that you may read.";
     return `${count}${search.more ? " and more" : ""} found, newest first`;
   };
@@ -149,11 +156,16 @@ function SearchResults(props: { query: string }): JSX.Element {
       onScroll={() => (scrolled = { serial: search.serial, top: view.scrollTop })}
     >
       <p class="px-4 pt-2.5 pb-1 text-xs text-muted" role="status">
-        {status()}
+        <span class="remote">{status()}</span>
         <For each={search.notes}>
           {(note) => <span class="remote mt-1 block text-sm text-ink">{sanitizeLine(note)}</span>}
         </For>
       </p>
+      <Show when={search.room !== null && search.results.length === 0 && !isLoading() && status() !== ""}>
+        <button class="text-button mx-3 mb-1 text-sm text-accent" onClick={() => props.searchEverywhere()}>
+          Search everywhere
+        </button>
+      </Show>
       <Show when={search.problem}>
         {(problem) => (
           <p class="remote mx-4 my-1 rounded-lg bg-warn-soft px-3 py-2 text-sm text-warn" role="alert">
