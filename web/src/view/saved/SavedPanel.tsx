@@ -20,14 +20,21 @@ export function SavedPanel(): JSX.Element {
   const byOwnClock = (ts: number) =>
     Math.round((ts / 1000 + state.connection.clockAhead) / 10_000) * 10_000_000;
   const { request, problem } = useRequests();
+  // The offline copy has no reminders, so its entries keep those that the node has reported.
+  const reminders = new Map<string, Pick<SavedMessage, "remind_at">>();
+  const withReminder = (entry: SavedMessage) => ({ ...entry, ...reminders.get(entry.message.id) });
   const load = async (
     before: number | undefined,
   ): Promise<CardPage<SavedMessage & { id: string }> | null> => {
     const { copy, contactAt } = state.offline;
     const copied = () =>
-      before === undefined && contactAt > 0 ? { entries: copy.saved(), next: undefined } : null;
+      before === undefined && contactAt > 0
+        ? { entries: copy.saved().map(withReminder), next: undefined }
+        : null;
     const frame = { type: "saved", ...(before === undefined ? {} : { before }) } as const;
     const page = (!hasNode(state) && copied()) || (await request("saved", frame)) || copied();
+    for (const { message, remind_at } of page?.entries ?? [])
+      reminders.set(message.id, remind_at === undefined ? {} : { remind_at });
     return (
       page && { messages: page.entries.map((entry) => ({ ...entry, id: entry.message.id })), next: page.next }
     );
