@@ -1,7 +1,8 @@
 /** Lists the devices on which the user is signed in, and all else that acts as the user, and ends them. */
-import { createSignal, For, onMount, Show, type JSX } from "solid-js";
+import { createSignal, For, Show, type JSX } from "solid-js";
 import { stopPush } from "../../browser/push";
 import { setOverlay } from "../../machine/panels/ui";
+import { ask } from "../../machine/people/accountRequests";
 import type { ClientFrame } from "../../protocol/frames";
 import type { DeviceInfo, WayIn } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
@@ -11,25 +12,28 @@ import { QUIET_BUTTON, WARNING_BUTTON } from "../parts/buttonStyles";
 import { useChat } from "../context";
 import { HINT, Section } from "../notifications/parts";
 import { describeSeen } from "../people/PersonLine";
+import { useAccountList } from "./useAccountList";
 
 export function Devices(): JSX.Element {
-  const { run } = useChat();
-  const { request, problem, isBusy } = useRequests();
-  const [devices, setDevices] = createSignal<DeviceInfo[]>([]);
+  const { state, run } = useChat();
+  const { request, problem, forgetRefusal, isBusy } = useRequests();
   const [undoUntil, setUndoUntil] = createSignal<number | undefined>();
+  const devices = useAccountList(state, "device", async () => {
+    const answer = await ask(run, "devices", { type: "devices" });
+    if (answer.type === "error") return answer;
+    setUndoUntil(answer.undo_until);
+    return answer.devices;
+  });
   const [done, setDone] = createSignal("");
   let list!: HTMLUListElement;
-  const load = async () => {
-    const answer = await request("devices", { type: "devices" });
-    if (!answer) return;
-    setDevices(answer.devices);
-    setUndoUntil(answer.undo_until);
+  const reload = () => {
+    forgetRefusal();
+    void devices.load();
   };
-  onMount(load);
   /** Sends a request that signs out devices, and then shows the remaining ones and the text `result`. */
   const signOut = async (frame: ClientFrame, result: string) => {
     if (!(await request("ok", frame))) return;
-    await load();
+    await devices.load();
     setDone(result);
     // The clicked button has disappeared, so the list gets the focus.
     list.focus();
@@ -69,7 +73,7 @@ export function Devices(): JSX.Element {
         aria-label="Devices"
         class="mt-3 max-h-[min(20rem,40vh)] overflow-y-auto outline-none low:max-h-none"
       >
-        <For each={devices()}>
+        <For each={devices.rows}>
           {(device) => (
             <li class="flex items-center gap-3 border-b border-line py-2 last:border-none">
               <DeviceLine device={device} />
@@ -89,7 +93,7 @@ export function Devices(): JSX.Element {
           )}
         </For>
       </ul>
-      <Show when={devices().length > 2}>
+      <Show when={devices.rows.length > 2}>
         <button
           class={`mt-3 text-sm ${QUIET_BUTTON}`}
           disabled={isBusy()}
@@ -110,9 +114,9 @@ export function Devices(): JSX.Element {
       <p role="status" class="remote text-sm text-muted not-empty:mt-3">
         {done()}
       </p>
-      <LoadProblem text={problem()} retry={load} />
-      {/* A sign-out also revokes other credentials, so their list is loaded anew with each list of devices. */}
-      <Show when={devices().length > 0 && devices()} keyed>
+      <LoadProblem text={problem() ?? devices.problem()} retry={reload} />
+      {/* A sign-out also revokes other credentials, so their list is loaded anew after each one. */}
+      <Show when={devices.rows.length > 0 && `${devices.rows.length} ${done()}`} keyed>
         <OtherCredentials />
       </Show>
     </>
@@ -121,20 +125,22 @@ export function Devices(): JSX.Element {
 
 function OtherCredentials(): JSX.Element {
   const chat = useChat();
-  const { request, problem, isBusy } = useRequests();
-  const [credentials, setCredentials] = createSignal<WayIn[]>([]);
+  const { request, problem, forgetRefusal, isBusy } = useRequests();
+  const credentials = useAccountList(chat.state, "id", async () => {
+    const answer = await ask(chat.run, "ways_in", { type: "ways_in" });
+    return answer.type === "error" ? answer : answer.ways;
+  });
   const [done, setDone] = createSignal("");
   let list!: HTMLUListElement;
-  const load = async () => {
-    const answer = await request("ways_in", { type: "ways_in" });
-    if (answer) setCredentials(answer.ways);
+  const reload = () => {
+    forgetRefusal();
+    void credentials.load();
   };
-  onMount(load);
   const end = async (credential: WayIn) => {
     if (!(await request("access_ended", { type: "end_access", id: credential.id }))) return;
     // The web app would otherwise restore this browser's target.
     if (credential.id === `target:${chat.state.alerts.push?.id}`) void stopPush(chat);
-    setCredentials(credentials().filter(({ id }) => id !== credential.id));
+    await credentials.load();
     setDone(`Ended: ${sanitizeLine(credential.text)}.`);
     // The clicked button has disappeared, so the list gets the focus.
     list.focus();
@@ -147,7 +153,7 @@ function OtherCredentials(): JSX.Element {
         aria-label="Your apps, keys and links"
         class="max-h-[min(20rem,40vh)] overflow-y-auto outline-none low:max-h-none"
       >
-        <For each={credentials()}>
+        <For each={credentials.rows}>
           {(credential) => (
             <li class="flex items-center gap-3 border-b border-line py-2 last:border-none">
               <span class="min-w-0 flex-1">
@@ -173,7 +179,7 @@ function OtherCredentials(): JSX.Element {
       <p role="status" class="remote text-muted not-empty:mt-2">
         {done()}
       </p>
-      <LoadProblem text={problem()} retry={load} />
+      <LoadProblem text={problem() ?? credentials.problem()} retry={reload} />
     </Section>
   );
 }
