@@ -77,7 +77,7 @@ test("a guest chooses a password, is the same user on a phone, and signs the los
   await phone.getByLabel("Current password").fill("tea at four");
   await phone.getByLabel("New password").fill("coffee at nine");
   await phone.keyboard.press("Enter");
-  await phone.getByRole("dialog").getByText("is yours").waitFor();
+  await phone.getByRole("dialog").getByText("Your password is changed.").waitFor();
   for (const page of [laptop, second_tab]) {
     await page.getByText("because you have a new password").waitFor();
     await expect(name_field(page)).toHaveValue("alice");

@@ -8,6 +8,7 @@ import type { CodeQuestion } from "../machine/model/codeQuestion";
 import type { ClientFrame, Frame, ServerFrame } from "../protocol/frames";
 import { parseFrame } from "../protocol/parseFrame";
 import { bridgeUrl } from "../transport/bridges";
+import { noAnswerTo } from "../machine/model/noAnswer";
 
 /** The web app aborts a request after this time. The server itself answers within ten seconds. */
 const TIMEOUT_MS = 15_000;
@@ -59,5 +60,5 @@ export async function ask<T extends ServerFrame["type"]>(
   } catch {
     // The request has failed. The function returns the error below, which the dialog shows.
   }
-  return { type: "error", code: "unavailable", message: "The server did not answer. Please try again." };
+  return noAnswerTo(frames[index] as ClientFrame);
 }

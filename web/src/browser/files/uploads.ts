@@ -1,6 +1,6 @@
 /**
  * The files in the composers, and their uploads. An upload begins at once, and goes on when the user changes rooms.
- * These files are not in the web app's state, which is plain data, and they do not outlast a reload.
+ * These files are not in the web app's state, which is plain data, and only their names outlast a reload.
  */
 import { batch, createEffect, createRoot, on } from "solid-js";
 import { createMutable, unwrap } from "solid-js/store";
@@ -14,6 +14,7 @@ import { attachmentsOf, messageOfLink, type Attachment } from "../../text/fileLi
 import { nearestFileName } from "../../text/fileNames";
 import { newNonce } from "../nonce";
 import type { Chat } from "../runtime";
+import { saveFileNames } from "./lostFiles";
 import { putFile, type NamedFile, type UploadFailure } from "./putFile";
 import { watchUnsentFiles, type UnsentFiles } from "./unsentFiles";
 
@@ -68,6 +69,9 @@ class Uploads {
     const { state } = chat;
     this.unsent = watchUnsentFiles(chat);
     createEffect(() => this.followState());
+    saveFileNames(chat, () =>
+      this.all.trays.map(({ room, uploads }) => [draftKey(room()), uploads.map(({ name }) => name)]),
+    );
     createEffect(
       on(
         () => state.sessionCount,

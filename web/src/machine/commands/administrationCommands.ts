@@ -7,6 +7,8 @@ import { choosePerson, requestNamesakes } from "../people/personLookup";
 import type { ComposerNote, Room } from "../model/state";
 import { setOverlay } from "../panels/ui";
 import type { UpdateContext } from "../model/updateContext";
+import { NO_CONNECTION } from "../model/noAnswer";
+import { showFailure } from "../model/failures";
 
 const LISTS: [RegExp, ListName][] = [
   [/^invit/, "invitations"],
@@ -38,7 +40,9 @@ export function beginChange(
   change: FormValues,
   isConfirmed = false,
 ): null {
-  setOverlay(context, { kind: "change", title, change, ...(isConfirmed && { isConfirmed }) });
+  const { state, command } = context;
+  if (state.connection.phase !== "up") showFailure(context, NO_CONNECTION);
+  else setOverlay(context, { kind: "change", title, change, command, ...(isConfirmed && { isConfirmed }) });
   return null;
 }
 
@@ -166,7 +170,7 @@ export function changePerson(
   if (!isAdministrator(rank)) return warningNote("Only administrators can do this.");
   if (!/^\S+$/.test(typed)) return warningNote(`Whom? ${usage}`);
   if (me && hasName(me, typed) && change["action"] !== "rename_user") return warningNote("That is you.");
-  if (connection.phase !== "up") return warningNote("There is no connection at the moment.");
+  if (connection.phase !== "up") return warningNote(NO_CONNECTION);
   requestNamesakes(context, typed, (namesakes, context) => {
     // A guest may have taken the name of a banned person, who is the one to unban.
     const banned = change["action"] === "unban" ? namesakes.find((one) => one.removed) : undefined;

@@ -18,6 +18,8 @@ import { setTopic } from "../rooms/topic";
 import { infoNote, roomNamed, warningNote, type RunCommand } from "./commandParts";
 import { takeReusedNameWarning } from "./reusedNames";
 import { silence } from "./roomCommands";
+import { showFailure } from "../model/failures";
+import { NO_CONNECTION } from "../model/noAnswer";
 
 export function join(context: UpdateContext, _room: Room, argument: string): ComposerNote | null {
   if (/^#?$/.test(argument)) return warningNote("Which room? /join ROOM");
@@ -150,7 +152,7 @@ export function ignore(context: UpdateContext, commandRoom: Room, argument: stri
 export function topic(context: UpdateContext, room: Room, argument: string): ComposerNote | null {
   if (isConversation(room)) return warningNote("A direct conversation has no topic.");
   if (argument === "") return infoNote(room.topic === "" ? "There is no topic." : `Topic: ${room.topic}`);
-  if (context.state.connection.phase !== "up") return warningNote("There is no connection at the moment.");
+  if (context.state.connection.phase !== "up") return warningNote(NO_CONNECTION);
   setTopic(context, argument === "-" ? "" : argument);
   return null;
 }
@@ -180,7 +182,7 @@ export function changeName(context: UpdateContext, _room: Room, name: string): n
   if (name === "") setOverlay(context, { kind: "name" });
   else
     requestAnswer(context, { type: "nick", name }, (answer, context) => {
-      if (answer.type === "error") context.showToast(answer.message, "warn");
+      if (answer.type === "error") showFailure(context, answer.message);
     });
   return null;
 }

@@ -120,7 +120,9 @@ test("at a node of the previous release, a handover says that it needs an upgrad
   client.node.refuse("hand_over", "unknown_type");
   client.submitText("/ack @bo", "n1");
   client.answer();
-  expect(toasts(client)).toEqual(["Not handed over: The server is too old for this: it needs an upgrade."]);
+  expect(client.room().note?.text).toBe(
+    "Not handed over: The server is too old for this: it needs an upgrade.",
+  );
 });
 
 test.each(["/ack disk", "/react ✅"])("%s takes a snoozed page for good", (line) => {

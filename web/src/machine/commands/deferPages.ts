@@ -9,6 +9,8 @@ import type { Deferral } from "../attention/ackWords";
 import { pageName } from "../attention/urgent";
 import type { UpdateContext } from "../model/updateContext";
 import { requestAnswer } from "../people/accountRequests";
+import { showFailure } from "../model/failures";
+import { OUTCOME_UNKNOWN } from "../model/noAnswer";
 
 /** Sends one request after the other, and stops at the first failure. */
 export function deferPages(
@@ -22,7 +24,7 @@ export function deferPages(
   const { id } = page;
   const request = deferral.type === "snooze" ? { ...deferral, id, zone: clientZone() } : { ...deferral, id };
   requestAnswer(context, request, (answer, context) => {
-    if (answer.type === "error") return context.showToast(failureText(deferral, answer.message), "warn");
+    if (answer.type === "error") return showFailure(context, failureText(deferral, answer.message));
     if (doneCount + 1 < pages.length) return deferPages(context, pages, deferral, doneCount + 1);
     const changed = answer.messages[0] ?? page;
     const which = pages.length > 1 ? `${pages.length} pages` : pageName(page);
@@ -31,6 +33,7 @@ export function deferPages(
 }
 
 export function failureText({ type }: Deferral, reason: string): string {
+  if (reason === OUTCOME_UNKNOWN) return reason;
   return `${type === "snooze" ? "Not snoozed" : "Not handed over"}: ${reason}`;
 }
 

@@ -9,6 +9,7 @@ import * as changes from "../panels/notifyChanges";
 import { keywordsProblem, setAlarmsWhenQuiet, setNotifyPreference } from "../panels/settings";
 import { setOverlay } from "../panels/ui";
 import { infoNote, warningNote, wordsOf } from "./commandParts";
+import { showFailure } from "../model/failures";
 
 const USAGE =
   "/notify all|mentions|none, words WORD…, names on|off, urgent on|off, alarms on|off, ntfy URL [TOKEN], mail ADDRESS, code CODE, text NUMBER all|open|none, only-urgent NUMBER on|off, off NUMBER, or test";
@@ -138,24 +139,16 @@ export function quiet(context: UpdateContext, room: Room, argument: string): Com
  * Runs a change, and returns its note if it ends at once. A note that comes with the node's answer goes to the room's
  * composer, or into a toast if the user has gone on. `hint` follows the note of a success.
  */
-function noteOf(
-  { name, draft }: Room,
-  hint: string,
-  change: (report: changes.Report) => void,
-): ComposerNote | null {
-  const line = draft.text.trimStart();
+function noteOf({ name }: Room, hint: string, change: (report: changes.Report) => void): ComposerNote | null {
   let isReturned = false;
   let immediate: ComposerNote | null = null;
   change(({ text, tone }, context) => {
     const note = { text: tone === "info" ? text + hint : text, tone };
     const room = findRoom(context.state, name);
     if (!isReturned) immediate = note;
+    else if (tone === "warn") showFailure(context, text);
     else if (room?.draft.text !== "" || name !== context.state.current) changes.showAsToast(note, context);
-    else {
-      room.note = note;
-      // A refused command returns to the composer, so that the user can correct it.
-      if (tone === "warn" && line.startsWith("/")) room.draft.text = line;
-    }
+    else room.note = note;
   });
   isReturned = true;
   return immediate;

@@ -53,7 +53,7 @@ function visibleState(client: TestClient): string[] {
   const note = current === "" ? null : client.room().note;
   return [
     current === "" ? `looks for ${client.state.roomStates.sought?.name}` : `room ${current}`,
-    `dialog ${JSON.stringify(overlay)}`,
+    `dialog ${JSON.stringify({ ...overlay, command: undefined })}`,
     `panel ${panel}`,
     ...(note ? [`${note.tone}: ${note.text}`] : []),
     ...toasts.map(({ tone, text }) => `${tone} toast: ${text}`),

@@ -7,6 +7,7 @@ import { beginChange } from "./administrationCommands";
 import { infoNote, warningNote } from "./commandParts";
 import { findRoom, isDirect, signedName, type ComposerNote, type Room } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
+import { showFailure } from "../model/failures";
 
 /** Runs `/retain [DAYS|forever] [everywhere]`. */
 export function retain(context: UpdateContext, { name }: Room, argument: string): ComposerNote | null {
@@ -25,7 +26,7 @@ export function retain(context: UpdateContext, { name }: Room, argument: string)
 function showRetention(context: UpdateContext, typedIn: string, place: { room?: string }): void {
   requestAnswer(context, { type: "retention", ...place }, (answer, context) => {
     const room = findRoom(context.state, typedIn);
-    if (answer.type === "error") context.showToast(answer.message, "warn");
+    if (answer.type === "error") showFailure(context, answer.message);
     else if (answer.type === "retention" && room) room.note = infoNote(describe(context, answer));
   });
 }

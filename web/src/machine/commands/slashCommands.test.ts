@@ -46,7 +46,7 @@ describe("a line with a slash", () => {
     const [request] = client.takeSent();
     expect(request).toMatchObject({ type: "nick", name: "maria" });
     client.receive({ type: "error", re: request?.re ?? 0, code: "name_taken", message: "maria is taken" });
-    expect(client.state.toasts.map((toast) => toast.text)).toEqual(["maria is taken"]);
+    expect(client.lobby).toMatchObject({ draft: { text: "/nick maria" }, note: { text: "maria is taken" } });
     client.submitText("/nick", "n2");
     expect(client.state.overlay.kind).toBe("name");
   });

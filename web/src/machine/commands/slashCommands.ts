@@ -3,7 +3,8 @@
  * the line and shows the problem. A doubled slash is an escape: `//help` sends the message `/help`.
  */
 import { changeDraft, clearDraft, messageTextOf, sendTyping, submitDraft } from "../messages/composer";
-import { composerRoom, currentRoom, type ComposerNote, type Room } from "../model/state";
+import type { TypedCommand } from "../model/room";
+import { composerRoom, currentRoom, draftKey, type ComposerNote, type Room } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { fullNameQuestion, withMentions } from "../people/fullNames";
 import { HANDLERS } from "./commandHandlers";
@@ -88,12 +89,14 @@ function runDraftCommand(context: UpdateContext, room: Room, nonce: string): voi
     );
   const target = isAboutMessage ? room : (currentRoom(context.state) ?? room);
   const line = withMentions(context.state, withRecipientSign(text));
-  room.note =
+  const command: TypedCommand = { key: draftKey(room), draft: { ...room.draft } };
+  const note =
     fullNameQuestion(context.state, line) ??
     targetProblem(context, room) ??
-    runCommand(context, target, line, nonce);
+    context.forCommand(command, () => runCommand(context, target, line, nonce));
   // A command that failed stays in the composer, so that the user can correct it.
-  const { note } = room;
+  if (command.hasFailed) return;
+  room.note = note;
   if (note?.tone === "warn") {
     // People type on without looking, and their next word must not join the last one of the unsent text.
     if (/^\s*\S+\s+[#&]\S*\s+.*\S$/.test(text) && parseCommand(text).command?.names[0] === "msg")

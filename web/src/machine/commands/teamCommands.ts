@@ -31,6 +31,8 @@ import { onDirectoryChanged, setPicture } from "../session/directory";
 import { infoNote, roomNamed, warningNote, wordsOf } from "./commandParts";
 import { takeReusedNameWarning } from "./reusedNames";
 import { addPeople } from "./roomCommands";
+import { showFailure } from "../model/failures";
+import { NO_CONNECTION } from "../model/noAnswer";
 
 /** Runs `/msg NAME [TEXT]`, or `/msg NAME,NAME [TEXT]`. */
 export function message(
@@ -56,7 +58,7 @@ export function message(
   if (warning) return warning;
   const isChecked = existing !== undefined || known !== undefined;
   if (names.length > 1 || (!isChecked && state.connection.phase === "up")) {
-    if (state.connection.phase !== "up") return warningNote("There is no connection at the moment.");
+    if (state.connection.phase !== "up") return warningNote(NO_CONNECTION);
     return askForConversation(context, room, names, text, nonce);
   }
   openRoom(context, roomName);
@@ -218,7 +220,7 @@ function setProfile(
   const text = typed === "-" ? "" : typed;
   const frame: ClientFrame = { type: "profile", [field]: text, ...statusEnd(context.state, until) };
   requestAnswer(context, frame, (answer, context) => {
-    if (answer.type === "error") context.showToast(answer.message, "warn");
+    if (answer.type === "error") showFailure(context, answer.message);
     if (answer.type !== "directory") return;
     onDirectoryChanged(context, answer);
     const end = until ? ` (until ${momentText(until, context.now)})` : "";

@@ -9,7 +9,7 @@ import { ACKNOWLEDGED } from "../model/reactionSigns";
 import { acknowledgeUrgent, addToOutbox } from "./outbox";
 import { goToNewest } from "./history";
 import { overdueChanges, waitingEntries, withWaiting } from "./waiting";
-import { hasMode, saveDraft, saveMode } from "./drafts";
+import { hasMode, saveDraft, saveMode } from "../model/drafts";
 import { loadEmojiNamesFor } from "./emojiConversion";
 import {
   composerRoom,

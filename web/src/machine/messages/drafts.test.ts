@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { cancelReplyOrEdit, changeDraft, setBroadcast, submitDraft } from "./composer";
 import { editLastMessage } from "./editing";
-import { savedDraft, showsDraftMark } from "./drafts";
+import { savedDraft, showsDraftMark } from "../model/drafts";
 import { openRoom } from "../rooms/rooms";
 import { TestClient } from "../testClient";
 import { openThread } from "../threads/threads";

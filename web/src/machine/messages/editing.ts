@@ -4,7 +4,7 @@ import { findMessage } from "../model/mergeMessages";
 import { composerRoom, type Message } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { focusComposer, isSentBy } from "./composer";
-import { saveMode } from "./drafts";
+import { saveMode } from "../model/drafts";
 import { withWaiting } from "./waiting";
 import { isFolded } from "../attention/foldedReplies";
 

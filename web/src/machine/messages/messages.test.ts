@@ -444,13 +444,11 @@ describe("own messages", () => {
     expect(client.takeSent().filter((frame) => frame.type === "send")).toMatchObject([{ nonce: "N1" }]);
   });
 
-  test("if the server does not set a topic, the client shows a toast", () => {
+  test("if the server does not set a topic, the composer says so", () => {
     const client = TestClient.inLobby();
     client.submitText("/topic x", "N1");
     const [request] = client.takeSent();
     client.receive({ type: "error", re: request?.re ?? 0, code: "unavailable", message: "the same nonce" });
-    expect(client.state.toasts).toMatchObject([
-      { text: "The topic was not changed. Try again in a moment." },
-    ]);
+    expect(client.lobby.note?.text).toBe("The topic was not changed. Try again in a moment.");
   });
 });

@@ -24,7 +24,7 @@ import { findMessage, insert, remove, replace } from "../model/mergeMessages";
 import { followUp, needsUpload, TRANSIENT_ERRORS } from "../model/outboxEntry";
 import type { UpdateContext } from "../model/updateContext";
 import { withMentions } from "../people/fullNames";
-import { endEditOfDeleted } from "./drafts";
+import { endEditOfDeleted } from "../model/drafts";
 import { convertEmojiNames, waitsForEmojiNames } from "./emojiConversion";
 import { subscribe } from "../model/subscriptions";
 import { addUnreplicated } from "./unreplicated";

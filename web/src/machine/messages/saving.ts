@@ -1,8 +1,9 @@
 /** Saves messages for later, with or without a reminder. */
 import { momentText } from "../../text/time";
-import { hasNode } from "../model/state";
+import { hasNode, type State } from "../model/state";
 import type { OnAnswer, UpdateContext } from "../model/updateContext";
 import { requestAnswer, requestWithToast } from "../people/accountRequests";
+import { showFailure } from "../model/failures";
 
 /** Learns which messages are saved, unless the web app knows that already. */
 export function refreshSaved(context: UpdateContext): void {
@@ -22,7 +23,7 @@ export function refreshSaved(context: UpdateContext): void {
 export function saveMessage(context: UpdateContext, id: string, ifSaved: "keep" | "forget" = "keep"): void {
   listSaved(context, (problem, context) => {
     const hasReminder = context.state.attention.saved[id];
-    if (problem !== null) context.showToast(problem, "warn");
+    if (problem !== null) showFailure(context, problem);
     else if (hasReminder)
       context.showToast("Already saved, with a reminder. To cancel it, remove the message from Saved.");
     else if (hasReminder === false && ifSaved === "forget") forgetMessage(context, id);
@@ -30,14 +31,21 @@ export function saveMessage(context: UpdateContext, id: string, ifSaved: "keep" 
   });
 }
 
-/** `remindAt` is by the browser's clock, in milliseconds. */
 export function setReminder(context: UpdateContext, id: string, remindAt: number): void {
-  const remind_at = Math.round((remindAt - context.state.connection.clockAhead) * 1000);
   requestWithToast(
     context,
-    { type: "save", id, remind_at },
-    `Saved. Reminder: ${momentText(remindAt, context.now)}.`,
+    reminderRequest(context.state, id, remindAt),
+    reminderText(remindAt, context.now),
   );
+}
+
+/** `remindAt` is by the browser's clock, in milliseconds. */
+export function reminderRequest({ connection }: State, id: string, remindAt: number) {
+  return { type: "save", id, remind_at: Math.round((remindAt - connection.clockAhead) * 1000) } as const;
+}
+
+export function reminderText(remindAt: number, now: number): string {
+  return `Saved. Reminder: ${momentText(remindAt, now)}.`;
 }
 
 export function forgetMessage(context: UpdateContext, id: string): void {

@@ -3,7 +3,7 @@ import { SUMMARY_LIMITS, THREAD_IDS_MAX, WINDOW_ITEMS_MAX } from "../../protocol
 import { applyUpdate, findMessage, lastSent, mergeMessage } from "../model/mergeMessages";
 import type { Message, MessageChange, Room, State } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
-import { endEditOfDeleted } from "./drafts";
+import { endEditOfDeleted } from "../model/drafts";
 
 /** Returns the open thread if it belongs to this room. */
 export function threadOf({ thread }: State, room: Room): Room | undefined {

@@ -243,6 +243,14 @@ export interface ComposerNote {
   choices?: { label: string; draft: string }[];
 }
 
+/** A slash command that the user has submitted. */
+export interface TypedCommand {
+  /** The `draftKey` of its composer. */
+  key: string;
+  draft: Draft;
+  hasFailed?: true;
+}
+
 export type DeferredChange =
   { type: "message"; message: Message } | { type: "change"; id: string; change: MessageChange };
 

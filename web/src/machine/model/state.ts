@@ -17,7 +17,16 @@ import { ChangePosition } from "./listChanges";
 import { noLostMessages } from "./lostMessages";
 import { type Offline, OfflineCopy } from "./offlineCopy";
 import type { OutboxEntry, UnreplicatedMessage } from "./outboxEntry";
-import { isConversation, isGroup, mentionCount, newRoom, signedName, titleOf, type Room } from "./room";
+import {
+  isConversation,
+  isGroup,
+  mentionCount,
+  newRoom,
+  signedName,
+  titleOf,
+  type Room,
+  type TypedCommand,
+} from "./room";
 import { initialRoomStates, type RoomStates } from "./roomStates";
 import { noneOnDemand, type OnDemand } from "./onDemand";
 
@@ -133,7 +142,13 @@ export type Overlay =
   /** The Administration view. `row` is the id of the row whose details are open. */
   | { kind: "admin"; list: AdminList; filter?: string; row?: string }
   /** Makes the change of a slash command, after the node's question. */
-  | { kind: "change"; title: string; change: FormValues; isConfirmed?: true }
+  | {
+      kind: "change";
+      title: string;
+      change: FormValues;
+      isConfirmed?: true;
+      command?: TypedCommand | undefined;
+    }
   /** Lets a moderator mute a member of their private room. */
   | { kind: "mute"; person: CurrentUser; room: string }
   /** Shows a moderator the audit log of their private room. */

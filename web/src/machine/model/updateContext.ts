@@ -2,10 +2,13 @@
 import type { AnswerTo, ClientFrame, ServerFrame } from "../../protocol/frames";
 import { TOAST_MS } from "../../protocol/limits";
 import type { Effect, Handler, Moment } from "./actionTypes";
+import type { TypedCommand } from "./room";
 import { currentRoom, type PendingRequest, type Room, type State, type Toast } from "./state";
 
 export class UpdateContext {
   readonly effects: Effect[] = [];
+  /** The slash command that is running, or whose request is being answered. */
+  command: TypedCommand | undefined;
 
   constructor(
     readonly state: State,
@@ -28,8 +31,23 @@ export class UpdateContext {
   /** Sends a frame and records the request, so that its response can be handled. */
   request(frame: ClientFrame, request: WithoutTime<PendingRequest>): void {
     const re = this.state.nextRequestId++;
-    this.state.pendingRequests[re] = { ...request, waitsSince: this.now } as PendingRequest;
+    const pending = { ...request, waitsSince: this.now } as PendingRequest;
+    const { command } = this;
+    if (command && pending.kind === "callback") {
+      const { onAnswer } = pending;
+      pending.onAnswer = (answer, later) => later.forCommand(command, () => onAnswer(answer, later));
+    }
+    this.state.pendingRequests[re] = pending;
     this.send({ ...frame, re });
+  }
+
+  /** Runs `work` as a part of a slash command. The answers to its requests are parts of that command too. */
+  forCommand<T>(command: TypedCommand, work: () => T): T {
+    const outer = this.command;
+    this.command = command;
+    const result = work();
+    this.command = outer;
+    return result;
   }
 
   /** Sends a request. `onAnswer` gets null if no answer comes. */

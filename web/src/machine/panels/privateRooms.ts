@@ -1,6 +1,6 @@
 /** Finishes the creation of a private room, after the server has answered the dialog's request. */
 import type { Frame } from "../../protocol/frames";
-import { saveDraft } from "../messages/drafts";
+import { saveDraft } from "../model/drafts";
 import { requestPeople } from "../people/presence";
 import { onRoom, openRoom } from "../rooms/rooms";
 import { findOrAddRoom, findRoom } from "../model/state";

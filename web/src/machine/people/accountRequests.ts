@@ -6,8 +6,8 @@ import type { DeviceInfo, PersonInfo, WayIn } from "../../protocol/generated";
 import { freePlace, subscribe } from "../model/subscriptions";
 import type { Run } from "../model/actionTypes";
 import type { OnAnswer, UpdateContext } from "../model/updateContext";
-
-export const NO_CONNECTION = "There is no connection at the moment.";
+import { NO_CONNECTION, noAnswerTo } from "../model/noAnswer";
+import { showFailure } from "../model/failures";
 
 /** Sends a request, and calls `onAnswer` with the server's answer, or with an error frame if no answer arrives. */
 export function requestAnswer<R extends ClientFrame>(
@@ -21,10 +21,10 @@ export function requestAnswer<R extends ClientFrame>(
   else requestOnce(context, frame, onAnswer);
 }
 
-/** Sends a request, and shows its refusal or warning in a toast, or else `success`. */
+/** Sends a request, and shows its failure, or a toast with its warning or else `success`. */
 export function requestWithToast(context: UpdateContext, frame: ClientFrame, success = ""): void {
   requestAnswer(context, frame, (answer, context) => {
-    if (answer.type === "error") context.showToast(answer.message, "warn");
+    if (answer.type === "error") showFailure(context, answer.message);
     else if ("warning" in answer && answer.warning) context.showToast(answer.warning, "warn");
     else if (success !== "") context.showToast(success);
   });
@@ -44,7 +44,7 @@ function requestOnce(context: UpdateContext, frame: ClientFrame, onAnswer: OnAns
           { ...answer, message: "The server is too old for this: it needs an upgrade." },
           context,
         );
-      onAnswer(answer ?? problem("The server did not answer. Please try again."), context);
+      onAnswer(answer ?? noAnswerTo(frame), context);
     },
   });
 }

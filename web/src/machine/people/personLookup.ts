@@ -7,6 +7,7 @@ import { requestAnswer } from "./accountRequests";
 import { hasName, listedUid } from "./knownPeople";
 import type { Message, State, TimelineItem } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
+import { showFailure } from "../model/failures";
 
 /**
  * Asks the server for the people with this name, most recently seen first. There can be several, because a guest's name
@@ -18,7 +19,7 @@ export function requestNamesakes(
   onPeople: (namesakes: PersonInfo[], context: UpdateContext) => void,
 ): void {
   requestAnswer(context, { type: "people" }, (answer, context) => {
-    if (answer.type === "error") context.showToast(answer.message, "warn");
+    if (answer.type === "error") showFailure(context, answer.message);
     if (answer.type !== "people") return;
     const namesakes = answer.people.filter((person) => hasName(person, name));
     namesakes.sort((a, b) => b.seen - a.seen);

@@ -6,6 +6,7 @@ import { findRoom, signedName, type Room, type State } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { requestAnswer } from "./accountRequests";
 import { userRef, type KnownPerson } from "./knownPeople";
+import { showFailure } from "../model/failures";
 
 export interface RoomPerson {
   name: string;
@@ -73,7 +74,11 @@ export function addMembers(
 ): void {
   for (const person of people)
     requestAnswer(context, { type: "add_member", room, user: userRef(person) }, (answer, context) => {
-      if (answer.type === "error") context.showToast(answer.message, "warn");
-      else context.showToast(`${person.name} is in ${signedName(room)} now.`);
+      if (answer.type === "error") showFailure(context, answer.message);
+      else showAdded(context, room, person.name);
     });
+}
+
+export function showAdded(context: UpdateContext, room: string, name: string): void {
+  context.showToast(`${name} is in ${signedName(room)} now.`);
 }

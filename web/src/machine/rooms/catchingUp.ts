@@ -16,6 +16,8 @@ import { requestAnswer } from "../people/accountRequests";
 import { sortedRooms } from "./rooms";
 import { setHeld } from "../model/readState";
 import { nextUnreadId } from "../attention/reading";
+import { showFailure } from "../model/failures";
+import { NO_CONNECTION } from "../model/noAnswer";
 
 /** Returns the next room with something unread, in the order of the list. Rooms with mentions come first. */
 export function nextUnreadRoom(
@@ -33,8 +35,7 @@ export function nextUnreadRoom(
 /** Marks a room as read, or all rooms. That also dismisses the mentions in rooms that the user is not in. */
 export function markAsRead(context: UpdateContext, name?: string): void {
   const { state } = context;
-  if (state.connection.phase !== "up")
-    return context.showToast("There is no connection at the moment.", "warn");
+  if (state.connection.phase !== "up") return showFailure(context, NO_CONNECTION);
   const report = name === undefined ? reportOfAllRead(state) : undefined;
   for (const room of state.rooms) {
     if (name !== undefined && room.name !== name) continue;
@@ -85,7 +86,7 @@ function sendMark(context: UpdateContext, frame: ClientFrame, name = ALL_ROOMS, 
   requestAnswer(context, frame, (answer, context) => {
     recount(context.state, name);
     if (answer.type !== "error") return onDone?.(context);
-    context.showToast(answer.message, "warn");
+    showFailure(context, answer.message);
     const room = findRoom(context.state, name);
     if (room) setHeld(room, false);
   });

@@ -1,6 +1,6 @@
 /** Handles the frames that report that the user has joined a room on another device, or is no longer in a room. */
 import type { Frame } from "../../protocol/frames";
-import { deleteDrafts, saveDraft, textKeys } from "../messages/drafts";
+import { deleteDrafts, saveDraft, textKeys } from "../model/drafts";
 import { isIgnored } from "../attention/ignoring";
 import { saveList } from "../attention/mentions";
 import { removeFromLists } from "../messages/liveLists";

@@ -2,10 +2,12 @@
 import type { ServerFrame } from "../../protocol/frames";
 import { leaveRoom } from "./rooms";
 import type { UpdateContext } from "../model/updateContext";
+import { NO_CONNECTION, OUTCOME_UNKNOWN } from "../model/noAnswer";
+import { showFailure } from "../model/failures";
 
 /** Asks the server to remove a room. Returns the message to show to the user if there is no connection. */
 export function requestRoomRemoval(context: UpdateContext, room: string): string | null {
-  if (context.state.connection.phase !== "up") return "There is no connection at the moment.";
+  if (context.state.connection.phase !== "up") return NO_CONNECTION;
   context.request(
     { type: "remove_room", room },
     { kind: "callback", onAnswer: (answer, context) => onAnswer(context, room, answer) },
@@ -17,6 +19,5 @@ function onAnswer(context: UpdateContext, room: string, answer: ServerFrame | nu
   if (answer?.type === "ok") {
     context.showToast(`#${room} is removed.`);
     leaveRoom(context, room);
-  } else if (answer?.type === "error") context.showToast(answer.message, "warn");
-  else context.showToast(`There was no answer: #${room} may still be there.`, "warn");
+  } else showFailure(context, answer?.type === "error" ? answer.message : OUTCOME_UNKNOWN);
 }

@@ -17,6 +17,7 @@ import { onRoomCovered, onScrolled, onWatchedChanged } from "../attention/unread
 import { setTopic } from "./topic";
 import { addToOutbox } from "../messages/outbox";
 import { followLeave } from "./roomNotices";
+import { OUTCOME_UNKNOWN } from "../model/noAnswer";
 
 test.each([
   ["switcher", (client: TestClient) => client.run(setOverlay, { kind: "switcher" })],
@@ -117,16 +118,13 @@ test("/remove closes a room when the server has removed it, or shows why the ser
   const [request] = client.takeSent();
   expect(request).toMatchObject({ type: "remove_room", room: "lobby" });
   client.receive({ type: "error", re: request?.re ?? 0, code: "forbidden", message: "bob is in lobby" });
-  expect([client.state.current, client.state.toasts.map(({ text }) => text)]).toEqual([
-    "lobby",
-    ["bob is in lobby"],
-  ]);
+  expect([client.state.current, client.lobby.note?.text]).toEqual(["lobby", "bob is in lobby"]);
   client.submitText("/remove #Lobby", "n2");
   client.receive({ type: "ok", re: client.takeSent()[0]?.re ?? 0 });
   expect(client.state.rooms).toEqual([]);
 });
 
-describe("the toast after /remove", () => {
+describe("the outcome of /remove", () => {
   const request = () => {
     const client = TestClient.inLobby();
     client.submitText("/remove ops", "n1");
@@ -142,10 +140,10 @@ describe("the toast after /remove", () => {
   test.each<[string, (client: TestClient) => void]>([
     ["the connection was lost", (client) => client.loseConnection()],
     ["the server did not answer", (client) => client.waitForResponse()],
-  ])("the toast says that the room may still exist if %s", (_why, wait) => {
+  ])("the composer says that the room may be removed if %s", (_why, wait) => {
     const { client } = request();
     wait(client);
-    expect(client.toasts()).toEqual(["There was no answer: #ops may still be there."]);
+    expect(client.room().note?.text).toBe(OUTCOME_UNKNOWN);
   });
 });
 

@@ -30,6 +30,7 @@ import { saveRooms, saveJoined } from "../model/savedRooms";
 import { explainedName, isArchived, noteInUse, presentName, type RoomStates } from "../model/roomStates";
 import { joinInTurn, joinRoom } from "./joining";
 import { beginOpening, setHeld, setJumped } from "../model/readState";
+import { showFailure } from "../model/failures";
 
 /** How many of a member's most recent direct conversations the web app opens after a sign-in in a new browser. */
 const RESTORED_CONVERSATIONS = 20;
@@ -210,7 +211,7 @@ export function leaveRoom(context: UpdateContext, name: string): void {
   const isUp = context.state.connection.phase === "up";
   // The node would open the room again at the next connection.
   if (!isUp && !isDirect(name))
-    return context.showToast("There is no connection at the moment, so you cannot leave the room.", "warn");
+    return showFailure(context, "There is no connection at the moment, so you cannot leave the room.");
   const room = findRoom(context.state, name);
   // Sends the read marker now, without the usual delay. Otherwise the messages that the user has just read would stay
   // unread on the server.

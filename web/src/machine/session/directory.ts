@@ -7,6 +7,7 @@ import type { UpdateContext } from "../model/updateContext";
 import { followRename } from "../rooms/renames";
 import { requestAnswer } from "../people/accountRequests";
 import type { State } from "../model/state";
+import { showFailure } from "../model/failures";
 
 export function requestDirectory(context: UpdateContext, soFar = Directory.empty(), after?: string): void {
   context.state.directoryRequestedAt = context.now;
@@ -68,7 +69,7 @@ export function setPicture(context: UpdateContext, data?: string): void {
     context,
     { type: "set_picture", ...(data === undefined ? {} : { data }) },
     (answer, context) => {
-      if (answer.type === "error") context.showToast(answer.message, "warn");
+      if (answer.type === "error") showFailure(context, answer.message);
       if (answer.type !== "directory") return;
       onDirectoryChanged(context, answer);
       const { overlay } = context.state;

@@ -21,6 +21,7 @@ import { saveRooms } from "../model/savedRooms";
 import { requestPreferences } from "../attention/preferences";
 import { requestUrgentMessages } from "../attention/urgent";
 import { requestUnreadThreads } from "../threads/following";
+import { showConnectionBack } from "../model/failures";
 
 /** After a failover in a large chat, the list of other rooms waits this long at most, or until the user looks at it. */
 const LARGE_LIST_SPREAD_MS = 300_000;
@@ -120,6 +121,7 @@ export function onSession(context: UpdateContext, frame: Frame<"session">, isSig
     state.connection.tries = 0;
     probeSocketSoon(context);
     failOthersEntries(context);
+    showConnectionBack(state);
     joinCurrentRoom(context);
     requestFirstCounts(context);
     saveRooms(context);

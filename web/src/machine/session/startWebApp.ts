@@ -2,7 +2,7 @@
 import type { Action } from "../model/actionTypes";
 import { mayBeNew } from "../rooms/typedNames";
 import { openConnection } from "./connection";
-import { savedDraft } from "../messages/drafts";
+import { savedDraft } from "../model/drafts";
 import { showUnsent } from "../messages/outbox";
 import { askForPassword } from "./session";
 import { isDirect, findOrAddRoom } from "../model/state";

@@ -13,7 +13,7 @@ import {
   showUnsent,
   setEntryProblem,
 } from "../messages/outbox";
-import { noteSavedDraft } from "../messages/drafts";
+import { noteSavedDraft } from "../model/drafts";
 import { removeRoom } from "../rooms/rooms";
 import { isOtherUser, resetUser } from "./session";
 import type { Room } from "../model/room";

@@ -4,6 +4,7 @@ import { PIN } from "../model/reactionSigns";
 import type { Message } from "../model/state";
 import type { UpdateContext } from "../model/updateContext";
 import { requestAnswer } from "../people/accountRequests";
+import { showFailure } from "../model/failures";
 
 export function pinnedBy(message: Pick<Message, "reactions">): string[] {
   return message.reactions[PIN] ?? [];
@@ -16,6 +17,6 @@ export function setPinned(context: UpdateContext, message: Message, on: boolean,
   if (on || pinnedBy(message).every((name) => name === me?.name))
     return addToOutbox(context, room, nonce, { kind: "react", id, emoji: PIN, on });
   requestAnswer(context, { type: "unpin", room, id }, (answer, context) => {
-    if (answer.type === "error") context.showToast(answer.message, "warn");
+    if (answer.type === "error") showFailure(context, answer.message);
   });
 }

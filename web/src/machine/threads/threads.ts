@@ -1,6 +1,6 @@
 /** Asks for the summaries of threads, opens a thread in the panel, and folds replies out of the room. */
 import type { Frame } from "../../protocol/frames";
-import { savedDraft } from "../messages/drafts";
+import { savedDraft } from "../model/drafts";
 import { THREAD_IDS_MAX } from "../../protocol/limits";
 import { findShownMessage } from "../messages/composer";
 import { findMessage, mergeMessages, remove } from "../model/mergeMessages";

@@ -5,6 +5,8 @@
 import { createEffect, createSignal, Match, Show, Switch, type JSX } from "solid-js";
 import { repairPush } from "../../browser/push";
 import { codeFrame } from "../../machine/model/codeQuestion";
+import { OUTCOME_UNKNOWN } from "../../machine/model/noAnswer";
+import type { UpdateContext } from "../../machine/model/updateContext";
 import { showFirstRoom } from "../../machine/session/team";
 import { sanitizeLine } from "../../text/sanitize";
 import {
@@ -65,7 +67,7 @@ export function PasswordDialog(): JSX.Element {
         }
       >
         <Match when={isAccepted()}>
-          <Accepted name={name()} />
+          <Accepted name={name()} hadPassword={hadPassword} />
         </Match>
         <Match when={!state.connection.isSecure}>
           <p class="text-sm">{insecureText()}</p>
@@ -80,6 +82,7 @@ export function PasswordForm(props: {
   label: string;
   onAccepted: () => void;
 }): JSX.Element {
+  const { run } = useChat();
   const { request, refusal, isBusy } = useRequests();
   const [needsCode, setNeedsCode] = createSignal(false);
   const problem = () => refusal()?.message ?? null;
@@ -111,6 +114,7 @@ export function PasswordForm(props: {
     const old = current === "" ? {} : { old: current };
     if (current === "" && props.hasPassword && !(await sendCode())) return;
     if (await request("session", { type: "password", new: password, ...old })) props.onAccepted();
+    else if (problem() === OUTCOME_UNKNOWN) run(expectNewPassword);
   };
   return (
     <form
@@ -153,13 +157,21 @@ export function PasswordForm(props: {
   );
 }
 
-function Accepted(props: { name: string }): JSX.Element {
+/** A new password ends this device's token, and the next one was in the lost answer. A new session drops the notice. */
+function expectNewPassword({ state }: UpdateContext): void {
+  state.signInForm.notice ??=
+    "Your password has probably been changed: try the new one first. What you wrote is still here.";
+}
+
+function Accepted(props: { name: string; hadPassword: boolean }): JSX.Element {
   const close = useClose();
   return (
     <>
       <p role="status" class="text-sm">
-        Done: <strong>{props.name}</strong> is yours. On other devices, sign in with this name and your new
-        password.
+        <Show when={!props.hadPassword} fallback="Your password is changed.">
+          Done: <strong>{props.name}</strong> is yours.
+        </Show>{" "}
+        On other devices, sign in with your name and your new password.
       </p>
       <div class="mt-4">
         <FocusedButton label="Close" onClick={close} />

@@ -9,6 +9,7 @@ import { CodeField } from "./CodeField";
 import { typedCode } from "./typedCode";
 import { PasswordField, SavedName } from "./PasswordField";
 import { SetupSteps } from "./SetupSteps";
+import { useRefresh } from "../parts/useRefresh";
 
 /** `turn` skips the first click, unless that is the state already. */
 export function SecondFactor(props: { turn: "on" | "off" | undefined }): JSX.Element {
@@ -29,6 +30,23 @@ export function SecondFactor(props: { turn: "on" | "off" | undefined }): JSX.Ele
     if (props.turn === "off") setTurningOff(found.on);
   };
   onMount(start);
+  /** Keeps an open form unless its change has been made, because the user may return from the authenticator app. */
+  const refresh = async () => {
+    const found = await request("second_factor", { type: "second_factor" });
+    if (!found) return;
+    const shown = status();
+    const hasForm = shown?.setup !== undefined || isTurningOff();
+    if (!hasForm) setStatus(found);
+    else if (found.on !== shown?.on || found.due !== shown.due) show(found);
+  };
+  useRefresh(state, refresh, () => null);
+  /** Asks for the state again, because the answer to the form may have been lost. */
+  const cancel = async () => {
+    setTurningOff(false);
+    setStatus();
+    await load();
+    summary?.focus();
+  };
   const show = ({ on, due, has_password, recovery_codes_left }: FactorStatus) => {
     setTurningOff(false);
     setStatus({ on, due, has_password, recovery_codes_left });
@@ -41,10 +59,10 @@ export function SecondFactor(props: { turn: "on" | "off" | undefined }): JSX.Ele
         {(now) => (
           <Switch>
             <Match when={now().setup}>
-              {(setup) => <TurnOnForm status={now()} setup={setup()} show={show} />}
+              {(setup) => <TurnOnForm status={now()} setup={setup()} show={show} cancel={cancel} />}
             </Match>
             <Match when={isTurningOff()}>
-              <TurnOffForm status={now()} show={show} />
+              <TurnOffForm show={show} cancel={cancel} />
             </Match>
             <Match when>
               <p ref={summary} tabindex="-1" class="text-sm outline-none">
@@ -89,12 +107,12 @@ function describe({ on, has_password, recovery_codes_left: left }: FactorStatus)
 }
 
 interface FormProps {
-  status: FactorStatus;
   /** Leaves the form, and shows this state. */
   show: (status: FactorStatus) => void;
+  cancel: () => void;
 }
 
-function TurnOnForm(props: FormProps & { setup: FactorSetup }): JSX.Element {
+function TurnOnForm(props: FormProps & { status: FactorStatus; setup: FactorSetup }): JSX.Element {
   const { request, refusal, problem, isBusy } = useRequests();
   let form!: HTMLFormElement;
   const passwordInput = () => form.elements.namedItem("password") as HTMLInputElement | null;
@@ -137,12 +155,7 @@ function TurnOnForm(props: FormProps & { setup: FactorSetup }): JSX.Element {
         describedBy="factor-problem"
       />
       <Problem id="factor-problem" text={problem()} />
-      <Buttons
-        label="Turn it on"
-        class={MAIN_BUTTON}
-        isBusy={isBusy()}
-        cancel={() => props.show(props.status)}
-      />
+      <Buttons label="Turn it on" class={MAIN_BUTTON} isBusy={isBusy()} cancel={props.cancel} />
     </form>
   );
 }
@@ -164,12 +177,7 @@ function TurnOffForm(props: FormProps): JSX.Element {
       <p class="text-sm">If you turn it off, the app's codes and your recovery codes stop working.</p>
       <CodeField isInvalid={problem() !== null} describedBy="factor-problem" />
       <Problem id="factor-problem" text={problem()} />
-      <Buttons
-        label="Turn it off"
-        class={WARNING_BUTTON}
-        isBusy={isBusy()}
-        cancel={() => props.show(props.status)}
-      />
+      <Buttons label="Turn it off" class={WARNING_BUTTON} isBusy={isBusy()} cancel={props.cancel} />
     </form>
   );
 }

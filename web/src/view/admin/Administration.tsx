@@ -1,13 +1,15 @@
 /** The Administration view, and the dialogs that show one of its lists or changes by itself. */
-import { Show, type JSX } from "solid-js";
+import { onCleanup, Show, untrack, type JSX } from "solid-js";
 import type { Overlay } from "../../machine/model/state";
 import type { FormValues, ListName } from "../../protocol/generated";
 import { sanitizeLine } from "../../text/sanitize";
+import { useChat } from "../context";
 import { AccountDialog, useClose } from "../parts/accountParts";
 import { SectionsView } from "../parts/SectionsView";
 import { Change } from "./Change";
 import { List } from "./List";
 import { Status } from "./Status";
+import { restoreCommand } from "../../machine/model/failures";
 
 const TITLES: Record<ListName, string> = {
   people: "People",
@@ -56,19 +58,27 @@ export function RoomAuditDialog(props: { room: string }): JSX.Element {
   );
 }
 
-/** The change of a slash command, with the node's question and result. */
+/**
+ * The change of a slash command, with the node's question and result. If the change has failed, the command returns to
+ * its composer when the dialog closes.
+ */
 export function ChangeDialog(props: {
   title: string;
   change: FormValues;
   isConfirmed?: true | undefined;
 }): JSX.Element {
+  const { state, run } = useChat();
   const close = useClose();
+  const command = untrack(() => (state.overlay.kind === "change" ? state.overlay.command : undefined));
+  let hasFailed = false;
+  onCleanup(() => command && hasFailed && queueMicrotask(() => run(restoreCommand, command)));
   return (
     <AccountDialog title={props.title} class="w-[34rem]">
       <Change
         form={{ label: "", change: props.change, fields: [] }}
         isConfirmed={props.isConfirmed}
         close={close}
+        onOutcome={(isFailure) => (hasFailed = isFailure)}
       />
     </AccountDialog>
   );

@@ -22,9 +22,11 @@ export function Change(props: {
   form: Form;
   isConfirmed?: true | undefined;
   close: (hasChanged: boolean) => void;
+  /** Learns of each request whether it has failed. */
+  onOutcome?: (hasFailed: boolean) => void;
 }): JSX.Element {
   const { state } = useChat();
-  const { request, problem, forgetRefusal, isBusy } = useRequests();
+  const { request, refusal, problem, forgetRefusal, isBusy } = useRequests();
   const model = createForm(
     state,
     untrack(() => formId(props.form)),
@@ -40,11 +42,13 @@ export function Change(props: {
       confirm,
       zone: clientZone(),
     });
+    props.onOutcome?.(!answer);
     if (!answer) return;
     setReport(answer);
     if (!answer.question) model.discard();
   };
-  onMount(() => hasFields() || void send(props.form.change, props.isConfirmed ?? false));
+  const sendAsGiven = () => void send(props.form.change, props.isConfirmed ?? false);
+  onMount(() => hasFields() || sendAsGiven());
   // A change that is under way cannot be cancelled, and its answer may have a token.
   const back = () => {
     if (isBusy()) return;
@@ -89,6 +93,11 @@ export function Change(props: {
               <Show when={hasFields()}>
                 <button class={MAIN_BUTTON} aria-disabled={isBusy()}>
                   Continue
+                </button>
+              </Show>
+              <Show when={!hasFields() && refusal()?.code === "unavailable"}>
+                <button type="button" class={QUIET_BUTTON} onClick={sendAsGiven}>
+                  Try again
                 </button>
               </Show>
               {cancelButton()}

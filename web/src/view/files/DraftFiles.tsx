@@ -1,5 +1,6 @@
 /** The files above a composer: the uploads for a new message, or the files of the message that is being edited. */
-import { Show, untrack, type JSX } from "solid-js";
+import { onMount, Show, untrack, type JSX } from "solid-js";
+import { reportLostFiles } from "../../browser/files/lostFiles";
 import { uploadsOf } from "../../browser/files/uploads";
 import { focusComposer } from "../../machine/messages/composer";
 import { removeLink } from "../../machine/messages/editing";
@@ -22,6 +23,7 @@ export function DraftFiles(props: { room: Room }): JSX.Element {
   // Each room and each thread gets a composer of its own.
   const room = untrack(() => props.room);
   const inThread = room.threadId !== null;
+  onMount(() => void reportLostFiles(chat, room));
   const attach = (files: File[]) => state.connection.phase !== "ended" && uploads.add(room, files);
   const isDragOver = takePastesAndDrops(inThread, attach);
   const shown = () => (room.draft.editing === null ? uploads.of(room) : []);

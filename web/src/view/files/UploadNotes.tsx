@@ -59,7 +59,7 @@ export function UploadNotes(props: {
       </For>
       <Show when={uploads.isWaiting(props.room)}>
         <p class="pb-1 text-muted">
-          The message is sent as soon as its files are uploaded.{" "}
+          The message is sent as soon as its files are uploaded. Keep this tab open until then.{" "}
           <button class={props.buttonClass} onClick={() => props.act(stopWaiting)}>
             Not yet
           </button>

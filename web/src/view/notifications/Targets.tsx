@@ -7,6 +7,7 @@ import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
 import { formatDay } from "../parts/displayTime";
 import { FIELD, HINT, LINK, Section, SMALL_BUTTON, submitting, useOutcome } from "./parts";
+import { NO_CONNECTION } from "../../machine/model/noAnswer";
 
 type Report = (note: ComposerNote) => void;
 
@@ -67,7 +68,7 @@ export function Targets(): JSX.Element {
 
 /** Returns why the user cannot add a target, or null. */
 function obstacle(state: State): string | null {
-  if (state.connection.phase !== "up") return "There is no connection at the moment.";
+  if (state.connection.phase !== "up") return NO_CONNECTION;
   if (!state.isMember) return "Set a password to be notified while the web app is closed.";
   if (!state.connection.isSecure) return "Adding a phone needs https. The terminal client can do it too.";
   return state.alerts.kinds.length === 0 ? "This server sends no notifications." : null;

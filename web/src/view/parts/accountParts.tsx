@@ -1,7 +1,8 @@
 /** Parts that several account dialogs share. */
 import { createEffect, createSignal, Show, type JSX } from "solid-js";
 import { getsPush } from "../../browser/signOut";
-import { ask, NO_CONNECTION } from "../../machine/people/accountRequests";
+import { ask } from "../../machine/people/accountRequests";
+import { CONNECTION_BACK, NO_CONNECTION } from "../../machine/model/noAnswer";
 import type { Overlay } from "../../machine/model/state";
 import { overlayBelow, setOverlay } from "../../machine/panels/ui";
 import type { AnswerType, ClientFrame, Frame, ServerFrame } from "../../protocol/frames";
@@ -56,7 +57,7 @@ export function useRequests() {
   createEffect(() => {
     const error = refusal();
     if (error?.message === NO_CONNECTION && state.connection.phase === "up")
-      setRefusal({ ...error, message: "The connection is back. Please try again." });
+      setRefusal({ ...error, message: CONNECTION_BACK });
   });
   const [isBusy, setBusy] = createSignal(false);
   /** Waits for the answer to a request. Returns null if the request has failed. */

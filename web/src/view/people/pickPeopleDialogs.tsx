@@ -2,7 +2,7 @@
 import { untrack, type JSX } from "solid-js";
 import { findRoom, signedName } from "../../machine/model/state";
 import { userRef } from "../../machine/people/knownPeople";
-import { addMembers, isInRoom } from "../../machine/people/roomMembers";
+import { isInRoom, showAdded } from "../../machine/people/roomMembers";
 import { showConversation } from "../../machine/rooms/conversations";
 import { sanitizeLine } from "../../text/sanitize";
 import { useChat } from "../context";
@@ -67,20 +67,33 @@ export function AddPeopleDialog(props: { room: string }): JSX.Element {
     ({ uid }) => room !== undefined && isInRoom(room, uid ?? ""),
     true,
   );
-  const submit = (event: SubmitEvent) => {
+  const { request, problem, isBusy } = useRequests();
+  let form!: HTMLFormElement;
+  const submit = async (event: SubmitEvent) => {
     event.preventDefault();
-    run(addMembers, props.room, choice.all());
+    if (isBusy()) return;
+    const name = props.room;
+    const people = choice.all();
+    choice.setChosen(people);
+    choice.setTyped("");
+    for (const [index, person] of people.entries()) {
+      if (!(await request("done", { type: "add_member", room: name, user: userRef(person) }))) return;
+      run(showAdded, name, person.name);
+      choice.setChosen(people.slice(index + 1));
+    }
     choice.form.discard();
-    close();
+    // The user may have opened another dialog meanwhile.
+    if (form.isConnected) close();
   };
   return (
     <AccountDialog title={`Add people to ${sanitizeLine(signedName(props.room))}`}>
-      <form onSubmit={submit}>
+      <form ref={form} onSubmit={submit}>
         <PeopleField id="added" label="People" choice={choice} hasFocus describedBy="added-effect" />
         <RestoredNote form={choice.form} />
         <p id="added-effect" class="mt-3 text-sm text-muted">
           The room appears in their list on all their devices. They can leave it again.
         </p>
+        <Problem class="not-empty:mt-2" text={problem()} />
         <button type="submit" class={`mt-3 ${MAIN_BUTTON}`} disabled={choice.all().length === 0}>
           Add
         </button>

@@ -1,7 +1,7 @@
 /** An indicator in the room list that shows that a room has an unsent draft. */
 import type { JSX } from "solid-js";
 import { uploadsOf } from "../../browser/files/uploads";
-import { showsDraftMark } from "../../machine/messages/drafts";
+import { showsDraftMark } from "../../machine/model/drafts";
 import type { Room } from "../../machine/model/state";
 import { useChat } from "../context";
 import { Pencil } from "../parts/icons";

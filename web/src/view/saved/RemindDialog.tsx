@@ -1,9 +1,9 @@
 /** Asks when to remind the user of a message. */
 import { createSignal, For, type JSX } from "solid-js";
-import { setReminder } from "../../machine/messages/saving";
+import { reminderRequest, reminderText } from "../../machine/messages/saving";
 import { parseFutureTime } from "../../text/times";
 import { useChat } from "../context";
-import { AccountDialog, useClose } from "../parts/accountParts";
+import { AccountDialog, useClose, useRequests } from "../parts/accountParts";
 import { Problem } from "../parts/Problem";
 import { MAIN_BUTTON, QUIET_BUTTON } from "../parts/buttonStyles";
 
@@ -15,14 +15,19 @@ const CHOICES = [
 ] as const;
 
 export function RemindDialog(props: { id: string }): JSX.Element {
-  const { run } = useChat();
+  const { state, run } = useChat();
   const close = useClose();
-  const [problem, setProblem] = createSignal<string | null>(null);
+  const { request, problem, isBusy } = useRequests();
+  const [isPast, setPast] = createSignal(false);
   let field!: HTMLInputElement;
-  const remind = (at: number | null) => {
-    if (at === null || !(at > Date.now())) return void setProblem("Choose a time in the future.");
-    run(setReminder, props.id, at);
-    close();
+  const remind = async (at: number | null) => {
+    if (isBusy()) return;
+    if (at === null || !(at > Date.now())) return void setPast(true);
+    setPast(false);
+    if (!(await request("done", reminderRequest(state, props.id, at)))) return;
+    run((context) => context.showToast(reminderText(at, context.now)));
+    // The user may have opened another dialog meanwhile.
+    if (field.isConnected) close();
   };
   return (
     <AccountDialog title="Remind me">
@@ -43,7 +48,7 @@ export function RemindDialog(props: { id: string }): JSX.Element {
         class="mt-4"
         onSubmit={(event) => {
           event.preventDefault();
-          remind(new Date(field.value).getTime());
+          void remind(new Date(field.value).getTime());
         }}
       >
         <label for="remind-at" class="mb-1.5 block text-sm font-medium">
@@ -61,9 +66,11 @@ export function RemindDialog(props: { id: string }): JSX.Element {
             Set
           </button>
         </div>
-        <Problem class="mt-2" text={problem()} />
+        <Problem class="mt-2" text={isPast() ? "Choose a time in the future." : problem()} />
       </form>
-      <p class="mt-2 text-sm text-muted">The message is saved, and the reminder comes as a direct message.</p>
+      <p class="mt-2 text-sm text-muted">
+        This also saves the message. The reminder comes as a direct message.
+      </p>
     </AccountDialog>
   );
 }

@@ -8,6 +8,8 @@ import { formatEnd, LoadProblem, useRequests } from "../parts/accountParts";
 import { Problem } from "../parts/Problem";
 import { MAIN_BUTTON } from "../parts/buttonStyles";
 import { CopyField, useCopy } from "../parts/copyParts";
+import { useChat } from "../context";
+import { useRefresh } from "../parts/useRefresh";
 
 type Ending = Exclude<InvitationAction, "create">;
 
@@ -18,11 +20,15 @@ export function TeamInvitation(): JSX.Element {
   const ask = async (action?: InvitationAction) => {
     const answer = await request("team_invitation", { type: "team_invitation", ...(action && { action }) });
     if (!answer) return;
-    setInvitation(answer);
+    // Showing the same link anew would close its question and its QR code.
+    if (linkState(answer) !== linkState(invitation())) setInvitation(answer);
     // The clicked button has disappeared, so the next step gets the focus.
     if (action) section.querySelector("button")?.focus();
   };
-  onMount(() => void ask());
+  const load = () => void ask();
+  onMount(load);
+  // A change whose answer was lost may have been made.
+  useRefresh(useChat().state, load, () => null);
   return (
     <div ref={section}>
       <h3 class="font-semibold">Invitation link</h3>
@@ -45,6 +51,10 @@ export function TeamInvitation(): JSX.Element {
       </Show>
     </div>
   );
+}
+
+function linkState(invitation: Invitation | undefined): string {
+  return JSON.stringify({ ...invitation, re: undefined });
 }
 
 function Link(props: { invitation: Invitation; end: (action: Ending) => void }): JSX.Element {

@@ -2,13 +2,14 @@
  * Drafts: the unsent texts in the composers of rooms and threads.
  *
  * `state.drafts` mirrors the browser's storage. It has a composer's text under its `draftKey`. A second entry has the
- * composer's mode, if there is one: the edit in progress, or "Also send to".
+ * composer's mode, if there is one: the edit in progress, or "Also send to". A third has the names of the attached files.
  */
-import type { Draft } from "../model/room";
-import { draftKey, type State, type Room } from "../model/state";
-import type { UpdateContext } from "../model/updateContext";
+import type { Draft } from "./room";
+import { draftKey, type State, type Room } from "./state";
+import type { UpdateContext } from "./updateContext";
 
 const MODE_SUFFIX = " mode";
+export const FILES_SUFFIX = " files";
 
 export function saveDraft(context: UpdateContext, room: string, typed: string): void {
   // The browser must not save a password that the user types after the command `/password`.
@@ -60,7 +61,8 @@ export function noteSavedDraft(state: State, key: string, saved: string): void {
 
 /** Returns the keys of the saved texts of a room and its threads. */
 export function textKeys({ drafts }: State, room: string): string[] {
-  return [...drafts.keys()].filter((key) => key.split(" ")[0] === room && !key.endsWith(MODE_SUFFIX));
+  const isText = (key: string) => !key.endsWith(MODE_SUFFIX) && !key.endsWith(FILES_SUFFIX);
+  return [...drafts.keys()].filter((key) => key.split(" ")[0] === room && isText(key));
 }
 
 /** Deletes all that is saved for the composers of a room and its threads. */
@@ -81,7 +83,7 @@ export function endEditOfDeleted(context: UpdateContext, room: Room): void {
 /** Returns whether the room or one of its threads has a draft that no visible composer shows. */
 export function showsDraftMark(state: State, { name, draft }: Room): boolean {
   const text = draft.editing === null ? draft.text : draft.textBeforeEdit;
-  if (name !== state.current && text.trim() !== "") return true;
+  if (name !== state.current && (text.trim() !== "" || state.drafts.get(name + FILES_SUFFIX))) return true;
   const openThread = name === state.current && state.thread && draftKey(state.thread);
   return textKeys(state, name).some(
     (key) => key !== name && key !== openThread && state.drafts.get(key)?.trim(),
