@@ -83,7 +83,9 @@ export function endEditOfDeleted(context: UpdateContext, room: Room): void {
 /** Returns whether the room or one of its threads has a draft that no visible composer shows. */
 export function showsDraftMark(state: State, { name, draft }: Room): boolean {
   const text = draft.editing === null ? draft.text : draft.textBeforeEdit;
-  if (name !== state.current && (text.trim() !== "" || state.drafts.get(name + FILES_SUFFIX))) return true;
+  // The view marks the files that this tab still has.
+  const hasLostFiles = ![state.tab, ""].includes(state.drafts.get(name + FILES_SUFFIX)?.split("/")[0] ?? "");
+  if (name !== state.current && (text.trim() !== "" || hasLostFiles)) return true;
   const openThread = name === state.current && state.thread && draftKey(state.thread);
   return textKeys(state, name).some(
     (key) => key !== name && key !== openThread && state.drafts.get(key)?.trim(),
