@@ -10,6 +10,7 @@ import { Change } from "./Change";
 import { List } from "./List";
 import { Status } from "./Status";
 import { restoreCommand } from "../../machine/model/failures";
+import { isAdministrator } from "../../machine/people/personActions";
 
 const TITLES: Record<ListName, string> = {
   people: "People",
@@ -25,6 +26,7 @@ const TITLES: Record<ListName, string> = {
 };
 
 export function Administration(props: { overlay: Extract<Overlay, { kind: "admin" }> }): JSX.Element {
+  const { state } = useChat();
   const sections = () =>
     (Object.keys(TITLES) as ListName[]).map((list) => ({
       title: TITLES[list],
@@ -32,13 +34,25 @@ export function Administration(props: { overlay: Extract<Overlay, { kind: "admin
       isShown: list === props.overlay.list,
     }));
   return (
-    <SectionsView title="Administration" sections={sections()} class="w-[74rem]">
-      <Show when={props.overlay.list !== "status" && props.overlay} keyed fallback={<Status />}>
-        {(shown) => (
-          <List list={shown.list} title={TITLES[shown.list]} filter={shown.filter} row={shown.row} />
-        )}
-      </Show>
-    </SectionsView>
+    <Show when={isAdministrator(state.rank)} fallback={<NoLongerAdministrator />}>
+      <SectionsView title="Administration" sections={sections()} class="w-[74rem]">
+        <Show when={props.overlay.list !== "status" && props.overlay} keyed fallback={<Status />}>
+          {(shown) => (
+            <List list={shown.list} title={TITLES[shown.list]} filter={shown.filter} row={shown.row} />
+          )}
+        </Show>
+      </SectionsView>
+    </Show>
+  );
+}
+
+function NoLongerAdministrator(): JSX.Element {
+  return (
+    <AccountDialog title="Administration">
+      <p role="alert" class="text-sm">
+        You are no longer an administrator.
+      </p>
+    </AccountDialog>
   );
 }
 
