@@ -64,12 +64,12 @@ function followRenames(context: UpdateContext, people: Iterable<Person>): void {
 }
 
 /** Sets the user's profile picture, a JPEG in base64, or removes it. */
-export function setPicture(context: UpdateContext, data?: string): void {
+export function setPicture(context: UpdateContext, data?: string, onFailure = showFailure): void {
   requestAnswer(
     context,
     { type: "set_picture", ...(data === undefined ? {} : { data }) },
     (answer, context) => {
-      if (answer.type === "error") showFailure(context, answer.message);
+      if (answer.type === "error") onFailure(context, answer.message);
       if (answer.type !== "directory") return;
       onDirectoryChanged(context, answer);
       const { overlay } = context.state;

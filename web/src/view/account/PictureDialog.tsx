@@ -1,6 +1,8 @@
 /** Lets the user choose a profile picture, and crops and scales it in a canvas. */
 import { createEffect, createSignal, For, onCleanup, Show, type JSX } from "solid-js";
 import { createStore } from "solid-js/store";
+import { showFailure } from "../../machine/model/failures";
+import type { UpdateContext } from "../../machine/model/updateContext";
 import { setPicture } from "../../machine/session/directory";
 import { useChat } from "../context";
 import { AccountDialog } from "../parts/accountParts";
@@ -37,6 +39,12 @@ export function PictureDialog(): JSX.Element {
     if (!chosen) return;
     setCrop({ ...START });
     setImage(chosen);
+  };
+  const save = (data?: string) => {
+    setProblem(null);
+    run(setPicture, data, (context: UpdateContext, reason: string) =>
+      preview.isConnected ? void setProblem(reason) : showFailure(context, reason),
+    );
   };
   createEffect(() => {
     const shown = image();
@@ -92,12 +100,12 @@ export function PictureDialog(): JSX.Element {
           Choose a picture…
         </button>
         <Show when={image()}>
-          <button class={MAIN_BUTTON} onClick={() => run(setPicture, toJpeg(preview))}>
+          <button class={MAIN_BUTTON} onClick={() => save(toJpeg(preview))}>
             Save
           </button>
         </Show>
         <Show when={!image() && state.directory.byUid(state.me?.uid ?? "")?.picture}>
-          <button class={QUIET_BUTTON} onClick={() => run(setPicture)}>
+          <button class={QUIET_BUTTON} onClick={() => save()}>
             Remove
           </button>
         </Show>
