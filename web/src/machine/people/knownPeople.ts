@@ -24,7 +24,9 @@ export function knownPeople({ me, rooms, directory }: State): KnownPerson[] {
   const add = (name: string, uid: string | null, isHere = false) => {
     const key = name.toLowerCase();
     if (uid !== null && directory.isApp(uid)) return;
-    if (name !== "" && uid !== me?.uid && !found.has(key)) found.set(key, { name, uid, isHere });
+    // The user's notes are a conversation with their own name.
+    const isMe = uid === null ? key === me?.name.toLowerCase() : uid === me?.uid;
+    if (name !== "" && !isMe && !found.has(key)) found.set(key, { name, uid, isHere });
   };
   for (const { users } of rooms) for (const user of users) add(user.name, user.uid, true);
   for (const { name, uid, presence } of directory) add(name, uid, presence !== "offline");
