@@ -7,6 +7,7 @@ import { KEYWORD_CHARS_MAX, KEYWORDS_MAX } from "../../protocol/limits";
 import { sanitizeLine } from "../../text/sanitize";
 import { saveList } from "../attention/mentions";
 import { requestWithToast } from "../people/accountRequests";
+import { showFailure } from "../model/failures";
 
 /**
  * Switches to the next theme. From "system", it goes to "light" if the OS theme is dark and to "dark" otherwise, so
@@ -44,14 +45,15 @@ export function setNotifyPreference(
   name: "bare_names" | "urgent_when_quiet",
   on: boolean,
   success = "",
+  onFailure = showFailure,
 ): void {
-  requestWithToast(context, { type: "preferences", [name]: on }, success);
+  requestWithToast(context, { type: "preferences", [name]: on }, success, onFailure);
   if (name === "bare_names") recount(context.state, ALL_ROOMS);
 }
 
-export function setAlarmsWhenQuiet(context: UpdateContext, on: boolean): void {
+export function setAlarmsWhenQuiet(context: UpdateContext, on: boolean, onFailure = showFailure): void {
   const success = `Alarms ${on ? "notify" : "do not notify"} you in quiet hours and pauses.`;
-  requestWithToast(context, { type: "preferences", alarms_when_quiet: on }, success);
+  requestWithToast(context, { type: "preferences", alarms_when_quiet: on }, success, onFailure);
 }
 
 /** Folds a section of the list of rooms, or with `unread` shows only unread rooms; again, it ends that. */

@@ -21,10 +21,18 @@ export function requestAnswer<R extends ClientFrame>(
   else requestOnce(context, frame, onAnswer);
 }
 
-/** Sends a request, and shows its failure, or a toast with its warning or else `success`. */
-export function requestWithToast(context: UpdateContext, frame: ClientFrame, success = ""): void {
+/**
+ * Sends a request, and shows its failure, or a toast with its warning or else `success`. A dialog would cover a
+ * toast, so it passes `onFailure`.
+ */
+export function requestWithToast(
+  context: UpdateContext,
+  frame: ClientFrame,
+  success = "",
+  onFailure = showFailure,
+): void {
   requestAnswer(context, frame, (answer, context) => {
-    if (answer.type === "error") showFailure(context, answer.message);
+    if (answer.type === "error") onFailure(context, answer.message);
     else if ("warning" in answer && answer.warning) context.showToast(answer.warning, "warn");
     else if (success !== "") context.showToast(success);
   });

@@ -51,6 +51,15 @@ function Levels(): JSX.Element {
     const chosen = Object.keys({ ...state.alerts.stored.levels, ...state.alerts.local.levels }).sort();
     return [...new Set([state.current, ...listed, ...chosen])].filter((name) => name !== "");
   }, []);
+  const onFailure = (_context: unknown, text: string) => report({ text, tone: "warn" });
+  const toggle = (name: "bare_names" | "urgent_when_quiet", isOn: boolean) => {
+    report({ text: "", tone: "info" });
+    run(setNotifyPreference, name, !isOn, "", onFailure);
+  };
+  const toggleAlarms = () => {
+    report({ text: "", tone: "info" });
+    run(setAlarmsWhenQuiet, !state.attention.alarmsWhenQuiet, onFailure);
+  };
   const choose = (room: string, field: HTMLSelectElement) =>
     run(setLevel, room, field.value as NotifyLevel, (note) => {
       if (note.tone === "warn") field.value = levelOf(state, room);
@@ -87,14 +96,14 @@ function Levels(): JSX.Element {
           label="Your name without @"
           hint="Also notifies you in the middle of a sentence"
           isOn={state.attention.bareNames}
-          toggle={() => run(setNotifyPreference, "bare_names", !state.attention.bareNames)}
+          toggle={() => toggle("bare_names", state.attention.bareNames)}
         />
         <Option
           id="urgent-when-quiet"
           label="Pages at any time"
           hint="They notify you even while notifications are paused"
           isOn={state.attention.urgentWhenQuiet}
-          toggle={() => run(setNotifyPreference, "urgent_when_quiet", !state.attention.urgentWhenQuiet)}
+          toggle={() => toggle("urgent_when_quiet", state.attention.urgentWhenQuiet)}
         />
         <Show when={state.rank === "owner"}>
           <Option
@@ -102,7 +111,7 @@ function Levels(): JSX.Element {
             label="Alarms at any time"
             hint="A failed machine notifies you even in quiet hours"
             isOn={state.attention.alarmsWhenQuiet}
-            toggle={() => run(setAlarmsWhenQuiet, !state.attention.alarmsWhenQuiet)}
+            toggle={toggleAlarms}
           />
         </Show>
       </Show>
