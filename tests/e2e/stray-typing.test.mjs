@@ -12,7 +12,7 @@ test("typing outside the composer", async ({ browser, on_end }) => {
   let sent = [];
   const record = (socket) => socket.on("framesent", ({ payload }) => sent.push(JSON.parse(payload)));
   const team = await empty_team(browser, on_end, { prepare: (context) => context.on("page", (page) => page.on("websocket", record)) });
-  await team.member("olga", "ops");
+  const olga = await team.member("olga", "ops");
   const bo = await team.member("bo", "ops");
   team.people("user", "role", "olga", "owner");
   await bo.send("the runbook");
@@ -69,6 +69,7 @@ test("typing outside the composer", async ({ browser, on_end }) => {
   });
 
   await step("confirms no dialog, and posts no part of the text", async () => {
+    await olga.ask({ type: "app", name: "ci", rooms: ["ops"] });
     for (const open of [() => room_menu(page, "Archive…"), () => say(page, "/ban bo"), () => say(page, "/app ci off")]) {
       await open();
       await page.getByRole("dialog").waitFor();
