@@ -24,7 +24,8 @@ function openTable(list: ListName = "people") {
     if (node.error) return errorFrame(node.error);
     const rows = [{ id: after, cells: [node.names[Number(after)] ?? ""] }];
     const next = `${Number(after) + 1}`;
-    return { type: "admin_table", columns: [], rows, filters: [], actions: [], notes: [], next };
+    const notes = after === "0" ? ["2 people"] : [];
+    return { type: "admin_table", columns: [], rows, filters: [], actions: [], notes, next };
   };
   const run = ((_: unknown, request: object, onAnswer: (answer: ServerFrame) => void) =>
     onAnswer(answerTo(request))) as unknown as Run;
@@ -53,6 +54,14 @@ test("a table refreshes all its pages in place", async () => {
   await pass(2 * ADMIN_REFRESH_MS);
   expect(names()).toEqual(["ann", "bea"]);
   expect(table()?.rows[1]).toBe(row);
+});
+
+test("a table keeps the notes of its first page", async () => {
+  const { table, loadMore, names } = openTable();
+  await pass();
+  loadMore();
+  await pass();
+  expect([names(), table()?.notes]).toEqual([["ann", "ben"], ["2 people"]]);
 });
 
 test("a table that was opened without a connection loads after connecting", async () => {
