@@ -11,7 +11,7 @@ use super::{DAYS_MAX, find_member, store};
 use crate::features::groups::device_warnings;
 use crate::features::paging::admin::fields::{Rotating, parse_moment, parse_zone};
 use crate::features::paging::on_call::{Basis, Roster, format_time, hours};
-use crate::handler::admin::{Admin, Attempt, Outcome, invalid};
+use crate::handler::admin::{Admin, Attempt, Outcome, invalid, unchanged};
 
 /// Maximum changes of one schedule in a day, because members can make them, and facts stay for good.
 const CHANGES_PER_DAY_MAX: usize = 200;
@@ -46,6 +46,23 @@ pub(crate) async fn add(
             "the access of {person} ends on {end}, so the cover has to end by then"
         ))
         .into());
+    }
+    // A retry after a lost answer must not leave a second cover, which would stay when the first is removed.
+    let newest = group.schedule().next_cover_number() - 1;
+    let is_repeat = group
+        .schedule()
+        .covers_after(time.start)
+        .any(|(number, cover)| {
+            number == newest
+                && cover.uid == uid
+                && cover.from <= time.start
+                && cover.until == time.end
+        });
+    if is_repeat {
+        let name = admin.person_label(&uid);
+        return Ok(unchanged(format!(
+            "{name} has that time already, as cover {newest}"
+        )));
     }
     let edit = ScheduleEdit::Cover {
         uid: uid.clone(),
