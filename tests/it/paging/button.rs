@@ -228,6 +228,19 @@ async fn an_old_button_does_not_undo_the_snooze_of_a_colleague() {
 }
 
 #[tokio::test]
+async fn an_old_button_does_not_undo_a_snooze_at_whose_end_its_person_is_paged_too() {
+    let mut team = Team::start(300_000).await;
+    team.run("group set oncall ann bo");
+    team.page_about("DiskFull").await;
+    let token = team.next_push("ann", "5").await.ack_token();
+    let id = first_page(&mut team).await["id"].take();
+    let snooze = json!({"type": "snooze", "id": id, "until": "30m"});
+    accepted(&mut team.bo, snooze).await;
+    assert_eq!(team.press(&token).await.0, 403);
+    assert!(first_page(&mut team).await["rings_at"].is_i64());
+}
+
+#[tokio::test]
 async fn the_second_button_does_not_make_an_acknowledged_page_ring_again() {
     let (mut team, token) = paged_team().await;
     team.press(&token).await;

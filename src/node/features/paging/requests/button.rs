@@ -211,7 +211,10 @@ async fn waiting_pages(
 /// for them again, an old notification means the same as the newest one.
 fn is_outdated(shared: &Shared, page: &Urgent, uid: &Uid) -> bool {
     let is_by_other = page.deferrals.last().is_some_and(|last| last.by != *uid);
-    is_by_other && !shared.paging().responders(page).pages(uid)
+    let paging = shared.paging();
+    // The responders of a snoozed page are those whom it will page at the snooze's end.
+    let is_silent = paging.wait_of(page).is_ahead(shared.now());
+    is_by_other && (is_silent || !paging.responders(page).pages(uid))
 }
 
 /// A phone shows the answer only if it is an error.
