@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use chat_client::bridge_stream::authority_problem;
 use chat_client::keyring::Keyring;
-use chat_client::{Client, ClientEvent, Command, Options};
+use chat_client::query::QUERY_TIMEOUT;
+use chat_client::{Client, ClientEvent, Command, Handle, Options};
 use chat_protocol::accounts::TicketCode;
 use chat_protocol::admin::Cell;
 use chat_protocol::password::Password;
@@ -12,11 +13,13 @@ use chat_protocol::requests::Hidden;
 use chat_protocol::server::Session;
 use chat_protocol::{ServerFrame, UserName, request};
 use clap::Args;
+use tokio::sync::mpsc;
+use tokio::time::timeout;
 
 use crate::cli::connection::asking::{Ask, refused};
 use crate::cli::connection::context::Context;
 use crate::cli::connection::node_choice;
-use crate::cli::connection::script_client::{ScriptClient, SignIn};
+use crate::cli::connection::script_client::{ScriptClient, SignIn, is_answer};
 use crate::cli::process::exit_error::{ExitError, failure, usage_error};
 use crate::cli::process::prompt;
 use crate::cli::process::stop_signal::stop_signal;
@@ -25,6 +28,8 @@ use crate::cli::saved_chats::{folders, known_nodes, names, sign_out, trust};
 use crate::cli::settings::shared_options::Person;
 use crate::cli::settings::value_parsers::node_or_bridge_address;
 use crate::cli::{local_nodes, output};
+
+type Connection = (Handle, mpsc::Receiver<ClientEvent>);
 
 const EXAMPLES: &str = "Examples:
   chat login https://chat.example.org
@@ -70,12 +75,16 @@ pub(super) async fn sign_in(context: &Context, asked: Arguments) -> Result<(), E
     let opened = stop_signal()?
         .run_until_cancelled(open_session(&url, search, &identity, command))
         .await;
-    let session = opened.ok_or_else(|| failure("cancelled"))??;
+    let (session, connection) = opened.ok_or_else(|| failure("cancelled"))??;
     // Before the server answered, the saved token was only a guess.
     identity.token = identity
         .first_server()
         .and_then(|server| identity.saved_token(&server));
-    confirm_replacement(context, &identity, &session).await?;
+    if let Err(error) = confirm_replacement(context, &identity, &session).await {
+        revoke(connection).await;
+        return Err(error);
+    }
+    drop(connection);
     identity
         .store_token(&session.token)
         .map_err(|error| failure(format!("cannot save the sign-in: {error}")))?;
@@ -161,6 +170,27 @@ async fn confirm_replacement(
     Ok(())
 }
 
+/// Signs out a session whose token is not saved, so that it does not stay among the user's devices.
+async fn revoke((client, mut events): Connection) {
+    let this_device = request::SignOut {
+        device: None,
+        others: false,
+    };
+    let Ok(asked) = client.ask(this_device) else {
+        return;
+    };
+    let answered = async {
+        while let Some(event) = events.recv().await {
+            if matches!(event, ClientEvent::Frame(answer) if is_answer(answer.re.as_ref(), Some(asked)))
+            {
+                return;
+            }
+        }
+    };
+    // Nobody has the token, so a failure does no harm.
+    let _ = timeout(QUERY_TIMEOUT, answered).await;
+}
+
 /// Makes later commands use this chat, unless a node runs here. Returns a sentence that says which it is.
 fn make_default(context: &Context, address: &str, name: &str) -> Result<String, ExitError> {
     Ok(
@@ -219,7 +249,7 @@ async fn open_session(
     search: node_choice::NodeSearch,
     identity: &SavedIdentity,
     command: Command,
-) -> Result<Box<Session>, ExitError> {
+) -> Result<(Box<Session>, Connection), ExitError> {
     let options = Options {
         nodes: search.start_nodes.clone(),
         name: identity.name.clone(),
@@ -266,7 +296,7 @@ async fn open_session(
                     "that is a guest, and `chat login` needs an account with a password",
                 ));
             }
-            ClientEvent::Online { session, .. } => return Ok(session),
+            ClientEvent::Online { session, .. } => return Ok((session, (client, events))),
             ClientEvent::Offline { reason, retry_in } if !retry_in.is_zero() => {
                 if let Some(reason) = too_old {
                     return Err(failure(format!("cannot connect: {reason}")));

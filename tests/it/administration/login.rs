@@ -114,11 +114,16 @@ async fn the_account_of_a_named_chat_overrides_a_configured_name() {
 async fn a_member_signs_in_by_a_code_and_can_do_only_what_members_can() {
     let mut team = Team::start().await;
     team.login("olga", PASSWORD).assert_success();
+    let devices = json!({"type": "devices"});
+    let before = accepted(&mut team.bob, devices.clone()).await;
     let replacing = team.login("bob", PASSWORD);
     assert!(
         replacing.code == Some(2) && replacing.err.contains("are olga in this chat"),
         "{replacing:?}"
     );
+    let after = accepted(&mut team.bob, devices).await;
+    let count = |answer: &Value| answer["devices"].as_array().unwrap().len();
+    assert_eq!(count(&after), count(&before), "{after}");
     let code = accepted(&mut team.bob, json!({"type": "ticket", "for": "device"})).await;
     let signed_in = team
         .laptop(&format!(
