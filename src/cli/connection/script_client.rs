@@ -121,16 +121,7 @@ impl ScriptClient {
         sign_in: SignIn,
         stop: CancellationToken,
     ) -> Result<ScriptClient, ExitError> {
-        let mut search = node_choice::choose_nodes(&person.node).await;
-        let identity = match &sign_in {
-            SignIn::App(token_file) => {
-                SavedIdentity::of_app(read_app_token(token_file)?, &person.node)
-            }
-            _ => SavedIdentity::find(
-                person.name.clone().or(search.saved_user()),
-                &search.cluster_nodes(),
-            ),
-        };
+        let (mut search, identity) = find_identity(person, &sign_in).await?;
         identity.check_files().map_err(failure)?;
         if sign_in == SignIn::Member
             && (identity.token.is_none() || identity.is_signed_out_at(&search.start_nodes))
@@ -551,6 +542,22 @@ fn name_taken(name: &UserName) -> ExitError {
         "the name {name} is taken, and you are not signed in with it here: sign in once with chat-tui --name {name}, \
          or choose another --name"
     ))
+}
+
+/// Returns where a connection would go now, and as whom.
+pub(crate) async fn find_identity(
+    person: &Person,
+    sign_in: &SignIn,
+) -> Result<(node_choice::NodeSearch, SavedIdentity), ExitError> {
+    let search = node_choice::choose_nodes(&person.node).await;
+    let identity = match sign_in {
+        SignIn::App(token_file) => SavedIdentity::of_app(read_app_token(token_file)?, &person.node),
+        _ => SavedIdentity::find(
+            person.name.clone().or(search.saved_user()),
+            &search.cluster_nodes(),
+        ),
+    };
+    Ok((search, identity))
 }
 
 /// Returns whether `re` is the id of the request that waits for its answer.

@@ -21,8 +21,8 @@ const IDLE_MAX: Duration = Duration::from_secs(300);
 pub(super) struct KeptConnection(RefCell<Option<Idle>>);
 
 struct Idle {
-    /// The token with which an app has signed in. The user may put another one into its file.
-    app_token: Option<String>,
+    /// The token with which it has signed in. Meanwhile, `chat login` or an app's file may have got another one.
+    token: Option<String>,
     /// Dropping it ends the task.
     wake: DropGuard,
     task: JoinHandle<Option<ScriptClient>>,
@@ -30,7 +30,7 @@ struct Idle {
 
 impl KeptConnection {
     /// Replaces the connection of any call that has run at the same time.
-    pub(super) fn keep(&self, mut script: ScriptClient, app_token: Option<String>) {
+    pub(super) fn keep(&self, mut script: ScriptClient, token: Option<String>) {
         if script.leave_rooms().is_err() {
             return;
         }
@@ -39,16 +39,16 @@ impl KeptConnection {
         let wake = CancellationToken::new();
         let idling = timeout(IDLE_MAX, drop_events(script, wake.clone()));
         self.0.replace(Some(Idle {
-            app_token,
+            token,
             wake: wake.drop_guard(),
             task: tokio::spawn(async { idling.await.ok().flatten() }),
         }));
     }
 
     /// Returns the connection, if it was opened with this token, and still works as far as the client knows.
-    pub(super) async fn take(&self, app_token: Option<&str>) -> Option<ScriptClient> {
+    pub(super) async fn take(&self, token: Option<&str>) -> Option<ScriptClient> {
         let idle = self.0.take();
-        let idle = idle.filter(|idle| idle.app_token.as_deref() == app_token)?;
+        let idle = idle.filter(|idle| idle.token.as_deref() == token)?;
         drop(idle.wake);
         idle.task.await.ok().flatten()
     }

@@ -18,7 +18,7 @@ use crate::cli::commands::ask::question::{Kind, Question};
 use crate::cli::commands::ask::waiting::Verdict;
 use crate::cli::commands::send;
 use crate::cli::connection::requests::{fetch, find_message, parse_message};
-use crate::cli::connection::script_client::{ScriptClient, SignIn, read_app_token};
+use crate::cli::connection::script_client::{ScriptClient, SignIn, find_identity};
 use crate::cli::process::exit_error::{ExitError, failure};
 use crate::cli::reading::{LISTING_BYTES_MAX, Listing, Reader, Search, is_public, printed_id};
 use crate::cli::settings::shared_options::Person;
@@ -160,17 +160,14 @@ impl<'a> Tools<'a> {
     /// A failed call drops its connection, so that a message which it has given up is not sent later.
     async fn run(&self, call: Call, stop: CancellationToken) -> Result<String, ExitError> {
         let deadline = Instant::now() + WAIT.get();
-        let app_token = match &self.sign_in {
-            SignIn::App(file) => Some(read_app_token(file)?),
-            _ => None,
-        };
-        let mut script = match self.kept.take(app_token.as_deref()).await {
+        let token = find_identity(self.person, &self.sign_in).await?.1.token;
+        let mut script = match self.kept.take(token.as_deref()).await {
             Some(script) => script,
             None => self.connect(stop.clone()).await?,
         };
         script.stop = stop;
         let text = self.run_on(&mut script, call, deadline).await?;
-        self.kept.keep(script, app_token);
+        self.kept.keep(script, token);
         Ok(text)
     }
 
