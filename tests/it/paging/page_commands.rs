@@ -138,7 +138,7 @@ async fn a_time_snoozes_as_an_option_and_among_the_words() {
     let listed = page(&team, "list");
     assert!(listed.out.ends_with("PAGE\n"), "{listed:?}");
     assert!(listed.err.contains("snoozed by ann until "), "{listed:?}");
-    assert!(page(&team, "list --unresolved").out.contains("RINGS AT\n"));
+    assert!(page(&team, "list --unresolved").out.contains("RINGS AT "));
 
     let taken = &rows(&team, "ack cert")[0];
     assert_eq!(taken["state"], "acknowledged");

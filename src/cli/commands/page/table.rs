@@ -12,19 +12,25 @@ const COLUMNS: [(&str, &str); 7] = [
     ("who", "Who"),
     ("room", "Room"),
     ("from", "From"),
-    ("page", "Page"),
     ("rings_at", "Rings at"),
+    ("page", "Page"),
 ];
 
-/// The text has the last column only if a page needs it, because scripts take the rest of a line as the page.
+const RINGS_AT: usize = 5;
+
+/// Scripts take the rest of a line as the page, so the text has the time of the next ring only if a page needs it.
 pub(super) fn print(pages: &[UrgentMessage], as_json: bool) -> Result<(), ExitError> {
-    let has_last = as_json || pages.iter().any(|page| page.rings_at.is_some());
-    let count = COLUMNS.len() - usize::from(!has_last);
-    let mut table = Table::new(&COLUMNS[..count]);
+    let mut table = Table::new(&COLUMNS);
     table.rows.extend(pages.iter().map(|page| Row {
         id: Some(page.id.to_string()),
-        cells: cells(page).into_iter().take(count).collect(),
+        cells: cells(page).into(),
     }));
+    if !as_json && pages.iter().all(|page| page.rings_at.is_none()) {
+        table.columns.remove(RINGS_AT);
+        for row in &mut table.rows {
+            row.cells.remove(RINGS_AT);
+        }
+    }
     output::table(&table, as_json)
 }
 
@@ -50,7 +56,7 @@ fn cells(page: &UrgentMessage) -> [Cell; COLUMNS.len()] {
         Cell::text(who),
         Cell::text(&page.room),
         Cell::text(&page.from),
-        Cell::text(page.name()),
         Cell::time(page.rings_at),
+        Cell::text(page.name()),
     ]
 }
