@@ -395,6 +395,19 @@ fn a_saved_unsent_message_gets_its_recipients_id_once_that_is_known() {
 }
 
 #[test]
+fn a_command_with_a_secret_is_not_saved_as_a_draft() {
+    for (line, count) in [
+        ("/password tea", 0),
+        ("/notify ntfy tea", 0),
+        ("/notify words tea", 1),
+    ] {
+        let mut alice = TestClient::in_lobby(80, 24, Vec::new());
+        alice.type_text(line);
+        assert_eq!(drafts::collect(&mut alice.state).len(), count, "{line}");
+    }
+}
+
+#[test]
 fn a_draft_in_the_last_shown_conversation_is_visible_after_a_restart() {
     let mut alice = TestClient::in_lobby(80, 24, Vec::new());
     let mut hello = message(1, "dave", "hello");

@@ -1,5 +1,6 @@
 //! Drafts: unsent text that survives a restart.
 
+use crate::commands::may_contain_secret;
 use crate::input::composer::Purpose;
 use crate::model::draft::Draft;
 use crate::model::state::State;
@@ -29,6 +30,7 @@ pub fn collect(state: &mut State) -> Vec<Draft> {
         .iter_mut()
         .map(|room| (room.composer.snapshot(), room));
     for (written, room) in rooms.chain(panes) {
+        let written = written.filter(|written| !may_contain_secret(written.text()));
         let same =
             |draft: &Draft| Some(&draft.written) == written.as_ref() && draft.with == room.with;
         if !room.draft.as_ref().is_some_and(same) {

@@ -37,6 +37,10 @@ pub struct ComposerSnapshot {
 }
 
 impl ComposerSnapshot {
+    pub(crate) fn text(&self) -> &str {
+        &self.text
+    }
+
     pub(crate) fn reply_to(&self) -> Option<&chat_protocol::MessageId> {
         match &self.purpose {
             Purpose::Reply(id) => Some(id),

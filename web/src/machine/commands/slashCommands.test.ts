@@ -167,7 +167,7 @@ test("a command after whitespace is not posted, but an indented path or comment 
   for (const line of [" /etc/hosts", "  // comment", " / 2"]) expect(sent(line)).toEqual([["lobby", line]]);
 });
 
-test.each([" /password tea", "/passwd tea"])("%j is not saved as a draft", (line) => {
+test.each([" /password tea", "/passwd tea", "/notify ntfy tea"])("%j is not saved as a draft", (line) => {
   const client = TestClient.inLobby();
   client.run(changeDraft, line);
   expect(JSON.stringify([client.effects, [...client.state.drafts]])).not.toContain("tea");

@@ -12,8 +12,8 @@ const MODE_SUFFIX = " mode";
 export const FILES_SUFFIX = " files";
 
 export function saveDraft(context: UpdateContext, room: string, typed: string): void {
-  // The browser must not save a password that the user types after the command `/password`.
-  const text = /^\s*\/passw(or)?d/i.test(typed) ? "" : typed;
+  // The browser must not save a password after `/password`, or a topic and its token after `/notify ntfy`.
+  const text = /^\s*\/(passw(or)?d|notify\s+ntfy)/i.test(typed) ? "" : typed;
   context.state.drafts.set(room, text);
   context.addEffect({ type: "save_draft", room, text });
 }
