@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 
 import { administer, press, table_row } from "./support/administration.mjs";
 import { say } from "./support/browser.mjs";
-import { complaints, enter, room_menu } from "./support/page-checks.mjs";
+import { complaints, enter, is, room_menu } from "./support/page-checks.mjs";
 import { root } from "./support/programs.mjs";
 import { choose, png } from "./support/sample-files.mjs";
 import { article, composer } from "./support/stack.mjs";
@@ -125,6 +125,7 @@ test("every list shows what waits in the outbox", async ({ browser, on_end }) =>
     socket.onMessage((text) => /"type":"(edit|react)"/.test(text) || server.send(text));
   });
   await page.reload();
+  await is(page, "online");
   await choose(page, { "sketch.png": png(40, 30) });
   await say(page, "plan one");
   await article(page, "plan one").and(page.locator("[data-status=sent]")).waitFor();
