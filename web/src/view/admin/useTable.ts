@@ -38,7 +38,7 @@ export function useTable({ state, run }: Chat, query: TableQuery) {
     for (let pages = 1; pages < wantedPages() && table.next !== undefined && !isOutdated; pages++) {
       const page = await ask(run, "admin_table", { ...request, after: table.next });
       if (page.type === "error") return page;
-      table = { ...table, rows: [...table.rows, ...page.rows], next: page.next };
+      table = { ...page, rows: [...table.rows, ...page.rows], actions: table.actions, notes: table.notes };
     }
     return table;
   };
