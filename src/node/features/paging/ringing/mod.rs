@@ -34,6 +34,7 @@ use self::watchlist::Watchlist;
 use super::pages::{LISTED_MAX, UrgentState};
 use crate::accounts::facts::{Delivery, Urgent};
 use crate::features::notifications::{Slots, Waits};
+use crate::features::paging::pages::wait::WaitCause;
 use crate::job_order::{JobOrder, Order};
 use crate::shared::Shared;
 use crate::shared::catching_up::Need;
@@ -260,7 +261,11 @@ impl Ringing {
                 && notes.recorded.insert((uid.clone(), *delivery))
         });
         if !new.is_empty() {
-            let id = state.urgent.id.clone();
+            let UrgentState { urgent, wait, .. } = state;
+            let has_rung = wait.cause == WaitCause::Beginning
+                || urgent.deliveries.iter().any(|(at, ..)| *at >= wait.since);
+            recording::date_late(&mut new, has_rung.then_some(wait.since), now);
+            let id = urgent.id.clone();
             self.spawn(recording::store(Arc::clone(&self.shared), id, new));
         }
     }

@@ -2,6 +2,7 @@
 //! the devices, which change, so it could not be worked out later.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use chat_common::backoff::Backoff;
 use chat_protocol::fact::{Author, Change};
@@ -10,6 +11,23 @@ use tokio::time::sleep;
 
 use crate::accounts::facts::Delivery;
 use crate::shared::Shared;
+
+/// A person whose turn has come longer ago than this has not been paged at that time.
+const DELAY_MAX: Duration = Duration::from_secs(5);
+
+/// Gives the present time to the people who are paged only now. Their turns can lie in the past, because the escalation
+/// skips somebody from the start who has just lost their last device. `rang_at` is the beginning of the page's present
+/// wait, if others were paged then.
+pub(super) fn date_late(deliveries: &mut [(Ts, Uid, Delivery)], rang_at: Option<Ts>, now: Ts) {
+    for (at, _, delivery) in deliveries {
+        if *delivery != Delivery::Failed && now.since(*at) > DELAY_MAX {
+            if rang_at == Some(*at) {
+                *delivery = Delivery::Escalated;
+            }
+            *at = now;
+        }
+    }
+}
 
 /// Tries until all are stored, or cannot be.
 pub(super) async fn store(
@@ -57,4 +75,27 @@ fn changes(page: &MessageId, deliveries: &[(Ts, Uid, Delivery)]) -> Vec<Change> 
         }
     }
     changes
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn somebody_who_takes_the_place_of_another_is_paged_at_that_moment() {
+        let start = Ts(1);
+        let dated = |rang_at, seconds| {
+            let mut deliveries = [(start, Uid::parse("uidbo").unwrap(), Delivery::Paged)];
+            date_late(
+                &mut deliveries,
+                rang_at,
+                start + Duration::from_secs(seconds),
+            );
+            let [(at, _, delivery)] = deliveries;
+            (at.since(start).as_secs(), delivery)
+        };
+        assert_eq!(dated(Some(start), 1), (0, Delivery::Paged));
+        assert_eq!(dated(Some(start), 21), (21, Delivery::Escalated));
+        assert_eq!(dated(None, 21), (21, Delivery::Paged));
+    }
 }
