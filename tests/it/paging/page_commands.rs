@@ -196,6 +196,7 @@ async fn since_lists_who_took_each_page_and_only_the_text_ends_with_statistics()
     );
     assert!(listed[1]["lasted"].is_u64(), "{listed}");
     let text = output_of(&team, &["page", "list", "--since", "2 weeks"]);
+    assert!(text.lines().next().unwrap().ends_with("PAGE"), "{text}");
     let last = text.lines().last().unwrap();
     assert!(last.contains("2 pages · median "), "{text}");
     assert_refused(&team, "list --since ever", &["cannot read the time"]);

@@ -58,7 +58,7 @@ async fn print_history(
 ) -> Result<(), ExitError> {
     let mut table = history(client, since, as_json).await?;
     let statistics = table.notes.pop_if(|_| !as_json);
-    output::table(&table, as_json)?;
+    print_table(table, as_json)?;
     output::print_lines(statistics.as_slice())
 }
 
@@ -77,6 +77,22 @@ async fn print_of_app(
         _ => asked.all || asked.unresolved,
     });
     table.rows = rows;
+    print_table(table, as_json)
+}
+
+/// In text, the page comes last, because it is too long for the columns after it to line up.
+fn print_table(mut table: Table, as_json: bool) -> Result<(), ExitError> {
+    if !as_json
+        && table
+            .columns
+            .first()
+            .is_some_and(|first| first.key == "page")
+    {
+        table.columns.rotate_left(1);
+        for row in &mut table.rows {
+            row.cells.rotate_left(1);
+        }
+    }
     output::table(&table, as_json)
 }
 

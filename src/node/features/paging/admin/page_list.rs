@@ -32,7 +32,7 @@ const COLUMNS: &[(&str, &str)] = &[
     ("since", "Since"),
     ("paged", "Paged"),
     ("taken_by", "Taken by"),
-    ("after", "After"),
+    ("after", "First answer"),
     ("lasted", "Lasted"),
     ("room", "Room"),
     ("from", "From"),
