@@ -8,7 +8,7 @@ use super::alerts;
 use crate::model::event::OutboxChange;
 use crate::model::state::State;
 use crate::model::unsent;
-use crate::writing::outbox;
+use crate::writing::{changes, outbox};
 
 /// After a failure, the next attempt waits for this long.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
@@ -28,16 +28,16 @@ pub fn send(state: &mut State) {
                 id: Some(id.clone()),
                 deferred_at: Some(*deferred_at),
             };
-            Some((own.nonce.clone(), request))
+            Some((own.nonce.clone(), own.room.clone(), request))
         }
         _ => None,
     });
-    for (nonce, request) in Vec::from_iter(due) {
-        send_one(state, nonce, request);
+    for (nonce, room, request) in Vec::from_iter(due) {
+        send_one(state, nonce, room, request);
     }
 }
 
-fn send_one(state: &mut State, nonce: Nonce, request: request::Acknowledge) {
+fn send_one(state: &mut State, nonce: Nonce, room: String, request: request::Acknowledge) {
     let failed = nonce.clone();
     let answered = nonce.clone();
     let asked = state
@@ -51,7 +51,7 @@ fn send_one(state: &mut State, nonce: Nonce, request: request::Acknowledge) {
                 state.attention.acknowledgement_failed_at = Some(state.now);
             } else {
                 remove(state, &failed);
-                state.flash_news(failure.why);
+                changes::report_dropped(state, room, &failure.why);
             }
         })
         .then(move |state, answer| {

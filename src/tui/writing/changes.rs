@@ -62,7 +62,7 @@ pub fn refused(state: &mut State, nonce: &Nonce, error: &ErrorFrame) {
 }
 
 /// Says in a note that a change is dropped. The note stays, because the user may not be looking at this moment.
-pub(super) fn report_dropped(state: &mut State, room: String, text: &str) {
+pub(crate) fn report_dropped(state: &mut State, room: String, text: &str) {
     let text = sanitize_text(text, true);
     let shown = state.room().filter(|_| state.thread.is_none());
     if !shown.is_some_and(|shown| shown.name == room && keeps_notes(shown)) {

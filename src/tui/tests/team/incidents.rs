@@ -175,6 +175,7 @@ fn a_waiting_acknowledgement_names_no_later_snooze_and_its_refusal_is_shown() {
         alice.wait(2);
         let request = alice.refuse("acknowledge", "forbidden", "ivo has snoozed the page");
         assert_eq!(request["deferred_at"], 0);
+        alice.wait(60);
         alice.sees("ivo has snoozed the page");
         assert!(alice.state.outbox.entries.is_empty());
         assert_eq!(alice.sent_writes(), []);
