@@ -185,16 +185,6 @@ pub fn may_contain_password(line: &str) -> bool {
     named_in(line) == Some(TerminalCommand::Password)
 }
 
-/// Returns whether the line must not be saved as a draft. An ntfy topic and its token are secrets too.
-pub(crate) fn may_contain_secret(line: &str) -> bool {
-    let adds_topic = named_in(line) == Some(TerminalCommand::Notify)
-        && line
-            .split_whitespace()
-            .nth(1)
-            .is_some_and(|word| word.eq_ignore_ascii_case("ntfy"));
-    adds_topic || may_contain_password(line)
-}
-
 /// Returns the command that a typed line would run.
 pub(crate) fn named_in(line: &str) -> Option<TerminalCommand> {
     match TypedLine::parse(line) {

@@ -1,6 +1,8 @@
 //! Drafts: unsent text that survives a restart.
 
-use crate::commands::may_contain_secret;
+use chat_protocol::slash_commands::TerminalCommand;
+use chat_protocol::typed_line::TypedLine;
+
 use crate::input::composer::Purpose;
 use crate::model::draft::Draft;
 use crate::model::state::State;
@@ -46,4 +48,19 @@ pub fn collect(state: &mut State) -> Vec<Draft> {
     }
     let surplus = drafts.len().saturating_sub(DRAFTS_MAX);
     drafts.split_off(surplus)
+}
+
+/// A user may type a password directly after `/password`. An ntfy topic and its token are secrets too.
+fn may_contain_secret(text: &str) -> bool {
+    let TypedLine::Command(line) = TypedLine::parse(text) else {
+        return false;
+    };
+    let mut words = line.split_whitespace();
+    match words.next().and_then(TerminalCommand::find) {
+        Some(TerminalCommand::Password) => true,
+        Some(TerminalCommand::Notify) => words
+            .next()
+            .is_some_and(|word| word.eq_ignore_ascii_case("ntfy")),
+        _ => false,
+    }
 }
