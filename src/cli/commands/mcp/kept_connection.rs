@@ -21,8 +21,8 @@ const IDLE_MAX: Duration = Duration::from_secs(300);
 pub(super) struct KeptConnection(RefCell<Option<Idle>>);
 
 struct Idle {
-    /// The token with which it has signed in. Meanwhile, `chat login` or an app's file may have got another one.
-    token: Option<String>,
+    /// The account with which it has signed in. `chat login`, or a new token in an app's file, may replace that meanwhile.
+    account: Option<String>,
     /// Dropping it ends the task.
     wake: DropGuard,
     task: JoinHandle<Option<ScriptClient>>,
@@ -30,7 +30,7 @@ struct Idle {
 
 impl KeptConnection {
     /// Replaces the connection of any call that has run at the same time.
-    pub(super) fn keep(&self, mut script: ScriptClient, token: Option<String>) {
+    pub(super) fn keep(&self, mut script: ScriptClient, account: Option<String>) {
         if script.leave_rooms().is_err() {
             return;
         }
@@ -39,16 +39,16 @@ impl KeptConnection {
         let wake = CancellationToken::new();
         let idling = timeout(IDLE_MAX, drop_events(script, wake.clone()));
         self.0.replace(Some(Idle {
-            token,
+            account,
             wake: wake.drop_guard(),
             task: tokio::spawn(async { idling.await.ok().flatten() }),
         }));
     }
 
-    /// Returns the connection, if it was opened with this token, and still works as far as the client knows.
-    pub(super) async fn take(&self, token: Option<&str>) -> Option<ScriptClient> {
+    /// Returns the connection, if it was opened with this account, and still works as far as the client knows.
+    pub(super) async fn take(&self, account: Option<&str>) -> Option<ScriptClient> {
         let idle = self.0.take();
-        let idle = idle.filter(|idle| idle.token.as_deref() == token)?;
+        let idle = idle.filter(|idle| idle.account.as_deref() == account)?;
         drop(idle.wake);
         idle.task.await.ok().flatten()
     }

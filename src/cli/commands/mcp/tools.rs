@@ -21,6 +21,7 @@ use crate::cli::connection::requests::{fetch, find_message, parse_message};
 use crate::cli::connection::script_client::{ScriptClient, SignIn, find_identity};
 use crate::cli::process::exit_error::{ExitError, failure};
 use crate::cli::reading::{LISTING_BYTES_MAX, Listing, Reader, Search, is_public, printed_id};
+use crate::cli::saved_chats::identity::decode_payload;
 use crate::cli::settings::shared_options::Person;
 use crate::cli::settings::value_parsers;
 
@@ -157,17 +158,28 @@ impl<'a> Tools<'a> {
         Ok(script)
     }
 
+    /// Returns an app's token, or a person's user id, because their token changes at each sign-in.
+    async fn saved_account(&self) -> Result<Option<String>, ExitError> {
+        let (_, identity) = find_identity(self.person, &self.sign_in).await?;
+        Ok(match self.sign_in {
+            SignIn::App(_) => identity.token,
+            _ => (identity.token.as_deref())
+                .and_then(decode_payload)
+                .map(|claims| claims.uid.to_string()),
+        })
+    }
+
     /// A failed call drops its connection, so that a message which it has given up is not sent later.
     async fn run(&self, call: Call, stop: CancellationToken) -> Result<String, ExitError> {
         let deadline = Instant::now() + WAIT.get();
-        let token = find_identity(self.person, &self.sign_in).await?.1.token;
-        let mut script = match self.kept.take(token.as_deref()).await {
+        let account = self.saved_account().await?;
+        let mut script = match self.kept.take(account.as_deref()).await {
             Some(script) => script,
             None => self.connect(stop.clone()).await?,
         };
         script.stop = stop;
         let text = self.run_on(&mut script, call, deadline).await?;
-        self.kept.keep(script, token);
+        self.kept.keep(script, account);
         Ok(text)
     }
 
