@@ -55,7 +55,7 @@ pub(super) async fn messages(
             entries.push(entry);
         }
     }
-    let skip = wanted.skip + entries.len();
+    let passed = wanted.skip + entries.len();
     let incomplete = list.incomplete.iter();
     let answer = answer::UnreadMessages {
         entries,
@@ -65,8 +65,11 @@ pub(super) async fn messages(
         mentions: list.mentions,
     };
     // Most clients stop after the first page, so only a later page keeps its list.
-    if wanted.skip > 0 && skip < list.messages.len() {
-        let next = NextPage { skip, ..wanted };
+    if wanted.skip > 0 && passed < list.messages.len() {
+        let next = NextPage {
+            skip: passed,
+            ..wanted
+        };
         lock(&shared.unread().open_lists).keep(next, list, shared.steady());
     }
     Ok(answer)
