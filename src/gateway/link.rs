@@ -24,10 +24,11 @@ use chat_protocol::server::Connect;
 use chat_protocol::version::{OLDEST_SUPPORTED, VERSION_MARK, Version};
 use chat_protocol::{ErrorCode, Refusal, ServerFrame};
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
-use tokio::time::timeout;
+use tokio::time::{timeout, timeout_at};
 
 use super::Gateway;
 use super::announcements::Announcements;
+use super::switchboard::core::PONG_EVERY;
 use super::switchboard::{LinkState, LinkTerms, Switchboard};
 
 /// How long a node may take to accept the link and prove that it knows the secret. After this time, the web bridge
@@ -39,8 +40,8 @@ const OPEN_TIMEOUT: Duration = Duration::from_secs(2);
 const RETRY_DELAY_MIN: Duration = Duration::from_millis(50);
 const RETRY_DELAY_MAX: Duration = Duration::from_secs(1);
 
-/// How often the web bridge checks for requests that have waited too long for a node.
-const TICK: Duration = Duration::from_millis(250);
+/// How often a web bridge without a link checks for requests that have waited too long.
+const OUTAGE_CHECK_EVERY: Duration = Duration::from_millis(250);
 
 /// Another node must be better for this long before the bridge moves. Equally slow nodes stall within less time.
 const BETTER_FOR: Duration = Duration::from_secs(2);
@@ -86,14 +87,29 @@ struct OpenLink {
 
 /// Keeps the bridge linked to a node. Never returns.
 pub async fn run(gateway: &Gateway, secret: &Secret) {
-    tokio::join!(tick(&gateway.switchboard), keep_linked(gateway, secret));
+    let switchboard = &*gateway.switchboard;
+    tokio::join!(
+        send_pongs(switchboard),
+        watch_outages(switchboard),
+        keep_linked(gateway, secret)
+    );
 }
 
-async fn tick(switchboard: &Switchboard) {
-    let mut ticks = ticks::every(TICK);
+async fn send_pongs(switchboard: &Switchboard) {
+    let mut ticks = ticks::every(PONG_EVERY);
     loop {
         ticks.tick().await;
-        switchboard.lock().tick(Instant::now());
+        switchboard.lock().send_pongs();
+    }
+}
+
+/// Sleeps for as long as there is a link.
+async fn watch_outages(switchboard: &Switchboard) {
+    let mut link = switchboard.link.subscribe();
+    let is_down = |state: &LinkState| !matches!(state, LinkState::Up { .. });
+    while link.wait_for(is_down).await.is_ok() {
+        ticks::pause(OUTAGE_CHECK_EVERY).await;
+        switchboard.lock().give_up_waiting(Instant::now());
     }
 }
 
@@ -156,37 +172,41 @@ async fn keep_linked(gateway: &Gateway, secret: &Secret) {
 
 /// Passes the linked node's fitness on to the sessions, and returns a link to a node that is fitter, or as fit and upgraded.
 async fn better_node(gateway: &Gateway, secret: &Secret, linked: &str) -> (String, OpenLink) {
-    let mut best_at = Instant::now();
+    let mut changes = gateway.nodes.subscribe_probed();
+    let mut moves_at = None;
     loop {
-        ticks::pause(TICK).await;
-        let Some(probed) = gateway.nodes.probed(linked) else {
-            best_at = Instant::now();
+        let own = gateway.nodes.probed(linked);
+        let better = own.map_or_else(Vec::new, |own| gateway.nodes.better_than(own));
+        let Some(own) = own.filter(|_| !better.is_empty()) else {
+            moves_at = None;
+            if let Some(own) = own {
+                gateway.switchboard.lock().set_fitness(own.fitness);
+            }
+            let _ = changes.changed().await;
             continue;
         };
-        let fitness = probed.fitness;
-        let better = gateway.nodes.better_than(probed);
-        if !better.is_empty() {
-            // The sessions are not told yet, because they need not move if the bridge does.
-            if best_at.elapsed() < BETTER_FOR {
-                continue;
-            }
-            if let Ok(found) = first_reachable(gateway, &better, secret).await {
-                if gateway.nodes.fitness(&found.0) > Some(fitness) {
-                    tracing::warn!(
-                        address = linked,
-                        ?fitness,
-                        "the node is unfit; failing over"
-                    );
-                } else {
-                    tracing::info!(
-                        address = linked,
-                        "the node is older than this bridge; switching to an upgraded node"
-                    );
-                }
-                return found;
-            }
+        // The sessions are not told yet, because they need not move if the bridge does.
+        let deadline = *moves_at.get_or_insert_with(|| tokio::time::Instant::now() + BETTER_FOR);
+        if timeout_at(deadline, changes.changed()).await.is_ok() {
+            continue;
         }
-        best_at = Instant::now();
+        let fitness = own.fitness;
+        if let Ok(found) = first_reachable(gateway, &better, secret).await {
+            if gateway.nodes.fitness(&found.0) > Some(fitness) {
+                tracing::warn!(
+                    address = linked,
+                    ?fitness,
+                    "the node is unfit; failing over"
+                );
+            } else {
+                tracing::info!(
+                    address = linked,
+                    "the node is older than this bridge; switching to an upgraded node"
+                );
+            }
+            return found;
+        }
+        moves_at = None;
         gateway.switchboard.lock().set_fitness(fitness);
     }
 }

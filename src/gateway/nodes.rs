@@ -4,27 +4,11 @@
 use std::cmp::Reverse;
 use std::collections::HashMap;
 use std::net::SocketAddr;
-use std::sync::Mutex;
-use std::time::Duration;
 
-use chat_client::query;
 use chat_common::dial::is_loopback;
-use chat_common::lock::lock;
-use chat_common::ticks;
 use chat_protocol::health::Fitness;
 use chat_protocol::stats::Stats;
 use tokio::sync::watch;
-use tokio::time::{sleep, timeout_at};
-
-use super::Gateway;
-use super::switchboard::LinkState;
-
-/// How often the web bridge asks the linked node for other nodes.
-const DISCOVERY_INTERVAL: Duration = Duration::from_secs(2);
-
-/// How long the web bridge waits after a change of its link before it asks for other nodes again. The link may change
-/// several times while a cluster starts.
-const SETTLE_DELAY: Duration = Duration::from_millis(100);
 
 /// For so many seconds after its start, a node may not know the addresses of nodes that are restarting too.
 const JUST_STARTED_S: u64 = 120;
@@ -39,7 +23,7 @@ pub struct Nodes {
     discovered: watch::Sender<Vec<String>>,
     cluster: watch::Sender<Vec<String>>,
     /// By address, for the nodes that have answered their last probe.
-    probed: Mutex<HashMap<String, Probed>>,
+    probed: watch::Sender<HashMap<String, Probed>>,
 }
 
 /// The result of a node's probe. The bridge moves to a node whose result is greater.
@@ -57,7 +41,7 @@ impl Nodes {
             configured: named.to_vec(),
             discovered: watch::Sender::new(Vec::new()),
             cluster: watch::Sender::new(Vec::new()),
-            probed: Mutex::default(),
+            probed: watch::Sender::default(),
         };
         nodes.set_discovered(others);
         nodes
@@ -84,13 +68,25 @@ impl Nodes {
     /// Takes the result of a probe; `None` if the node has not answered.
     pub fn set_probed(&self, address: &str, probed: Option<Probed>) {
         let all = self.all();
-        let mut known = lock(&self.probed);
-        known.retain(|other, _| other != address && all.contains(other));
-        known.extend(probed.map(|probed| (address.to_owned(), probed)));
+        self.probed.send_if_modified(|known| {
+            let count = known.len();
+            known.retain(|other, _| all.contains(other));
+            let has_dropped = known.len() < count;
+            let before = match probed {
+                Some(probed) => known.insert(address.to_owned(), probed),
+                None => known.remove(address),
+            };
+            has_dropped || before != probed
+        });
     }
 
     pub fn probed(&self, address: &str) -> Option<Probed> {
-        lock(&self.probed).get(address).copied()
+        self.probed.borrow().get(address).copied()
+    }
+
+    /// A probe whose result is that of the last one is no change.
+    pub fn subscribe_probed(&self) -> watch::Receiver<HashMap<String, Probed>> {
+        self.probed.subscribe()
     }
 
     pub fn fitness(&self, address: &str) -> Option<Fitness> {
@@ -118,7 +114,7 @@ impl Nodes {
     /// Updates the address lists from a node's stats (`told`). `from` is that node's address. `known` maps node names
     /// to addresses that the web bridge has already reached. A known address replaces the reported one, so that no node
     /// is listed under two addresses.
-    fn update_from_stats(&self, from: &str, told: &Stats, known: &[(String, String)]) {
+    pub fn update_from_stats(&self, from: &str, told: &Stats, known: &[(String, String)]) {
         let is_here = is_loopback(from);
         let others = told.nodes.iter().filter_map(|node| {
             if node.name == told.node {
@@ -163,31 +159,6 @@ impl Nodes {
             *old = others;
             is_new
         });
-    }
-}
-
-/// Asks the linked node for other nodes. `reached` lists the names and addresses of the nodes that are known to be up.
-/// Never returns.
-pub async fn discover_nodes(gateway: &Gateway, reached: impl Fn() -> Vec<(String, String)>) {
-    let mut link = gateway.switchboard.link.subscribe();
-    loop {
-        let linked = match &*link.borrow_and_update() {
-            LinkState::Up { address, .. } => Some(address.clone()),
-            LinkState::Down | LinkState::Refused => None,
-        };
-        if let Some(address) = linked {
-            match query::stats(&address).await {
-                Ok(told) => gateway.nodes.update_from_stats(&address, &told, &reached()),
-                Err(error) => {
-                    tracing::debug!(%error, "the node does not list the other nodes")
-                }
-            }
-        }
-        // Asks again after a while, because a node that has just started may not know all others yet.
-        let next = ticks::after(DISCOVERY_INTERVAL);
-        if timeout_at(next, link.changed()).await.is_ok() {
-            sleep(SETTLE_DELAY).await;
-        }
     }
 }
 
@@ -268,6 +239,21 @@ mod tests {
             ["new:2", "old:1"]
         );
         assert!(nodes.better_than(probed(Fitness::Fit, true)).is_empty());
+    }
+
+    #[test]
+    fn only_another_result_of_a_probe_wakes_the_link() {
+        let nodes = Nodes::new(&["a:1".to_owned()], Vec::new());
+        let mut changes = nodes.subscribe_probed();
+        let fit = Some(Probed {
+            fitness: Fitness::Fit,
+            is_upgraded: true,
+        });
+        let woken = [fit, fit, None, None].map(|probed| {
+            nodes.set_probed("a:1", probed);
+            changes.borrow_and_update().has_changed()
+        });
+        assert_eq!(woken, [true, false, true, false]);
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! `GET /health`: the state of each node, and the kinds of the alarms. `GET /ready`: whether this bridge can get a
-//! message stored. The web bridge probes each node every second on a separate connection.
+//! message stored. The web bridge probes each node every second on a separate connection, on which the linked node also
+//! lists the others.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -14,7 +15,7 @@ use chat_gateway::nodes::Probed;
 use chat_gateway::switchboard::LinkState;
 use chat_protocol::ServerFrame;
 use chat_protocol::health::{AlarmCount, AlarmLevel, Fitness};
-use chat_protocol::stats::NodeInfo;
+use chat_protocol::stats::{NodeInfo, Stats};
 use chat_protocol::version::{Version, check_server};
 use futures_util::future::join_all;
 use serde::Serialize;
@@ -37,7 +38,7 @@ const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 const CONNECTION_AGE_MAX: Duration = Duration::from_secs(20);
 
 /// Maximum number of bytes of a node's response to a probe.
-const ANSWER_BYTES_MAX: u64 = 4096;
+const ANSWER_BYTES_MAX: u64 = 256 * 1024;
 
 /// The known state of the nodes. Configured nodes are in it from the start. A discovered node is added only after its
 /// first response to a probe, because some discovered addresses may be unreachable from the web bridge.
@@ -164,6 +165,8 @@ struct ProbeResult {
     rtt: Duration,
     stores: Option<bool>,
     is_waiting: bool,
+    /// It lists the cluster's nodes.
+    stats: Option<Box<Stats>>,
 }
 
 /// Handles `GET /health`.
@@ -223,13 +226,16 @@ pub async fn ready(State(app): State<Arc<App>>, RawQuery(query): RawQuery) -> Re
     json_response(status, body.to_string())
 }
 
-/// Probes each node, and starts over whenever the list of nodes changes. Never returns.
-pub async fn probe_all(app: Arc<App>) {
+/// Probes each node, and starts over whenever the list of nodes changes. With `learns`, the linked node's list of
+/// the others is added to it. Never returns.
+pub async fn probe_all(app: Arc<App>, learns: bool) {
     let mut discovered = app.gateway.nodes.subscribe_discovered();
     loop {
         let addresses = app.gateway.nodes.all();
         app.health.forget_all_but(&addresses);
-        let probes = addresses.iter().map(|address| probe_loop(&app, address));
+        let probes = addresses
+            .iter()
+            .map(|address| probe_loop(&app, address, learns));
         tokio::select! {
             _ = join_all(probes) => {}
             _ = discovered.changed() => {}
@@ -237,14 +243,29 @@ pub async fn probe_all(app: Arc<App>) {
     }
 }
 
-async fn probe_loop(app: &App, address: &str) {
+async fn probe_loop(app: &App, address: &str, learns: bool) {
     let mut connected = None;
     let mut ticks = ticks::every(PROBE_EVERY);
+    let mut link = app.gateway.switchboard.link.subscribe();
+    let is_own =
+        |link: &LinkState| matches!(link, LinkState::Up { address: own, .. } if own == address);
+    let mut lists_nodes = false;
     loop {
-        ticks.tick().await;
-        let asking = timeout(PROBE_TIMEOUT, probe_once(address, connected.take()));
-        let (probe, answer) = asking.await.ok().flatten().unzip();
+        // A new link's node is asked at once, because it may be lost again soon.
+        tokio::select! {
+            _ = ticks.tick() => {}
+            _ = link.wait_for(is_own), if learns && !lists_nodes => {}
+        }
+        lists_nodes = learns && is_own(&link.borrow());
+        let asking = probe_once(address, connected.take(), lists_nodes);
+        let (probe, answer) = timeout(PROBE_TIMEOUT, asking).await.ok().flatten().unzip();
         app.health.record(address, answer.as_ref());
+        if let Some(stats) = answer.and_then(|answer| answer.stats) {
+            let reached = app.health.nodes_up();
+            app.gateway
+                .nodes
+                .update_from_stats(address, &stats, &reached);
+        }
         let probed = probe.as_ref().map(|probe| Probed {
             fitness: probe.fitness,
             is_upgraded: probe.is_upgraded,
@@ -255,14 +276,18 @@ async fn probe_loop(app: &App, address: &str) {
 }
 
 /// Probes the node once, over the existing connection or else a new one.
-async fn probe_once(address: &str, connected: Option<Probe>) -> Option<(Probe, ProbeResult)> {
+async fn probe_once(
+    address: &str,
+    connected: Option<Probe>,
+    lists_nodes: bool,
+) -> Option<(Probe, ProbeResult)> {
     if let Some(mut probe) = connected
-        && let Some(answer) = probe.round_trip().await
+        && let Some(answer) = probe.round_trip(lists_nodes).await
     {
         return Some((probe, answer));
     }
     let mut probe = Probe::connect(address).await?;
-    let answer = probe.round_trip().await?;
+    let answer = probe.round_trip(lists_nodes).await?;
     Some((probe, answer))
 }
 
@@ -295,28 +320,38 @@ impl Probe {
         Some(probe)
     }
 
-    async fn round_trip(&mut self) -> Option<ProbeResult> {
+    async fn round_trip(&mut self, lists_nodes: bool) -> Option<ProbeResult> {
         let began = Instant::now();
+        let mut requests = String::new();
         // Once a node lets people in, it does so until it stops.
-        let requests: &[u8] = if self.is_waiting {
-            b"{\"type\":\"node_state\"}\n{\"type\":\"ping\"}\n"
-        } else {
-            b"{\"type\":\"ping\"}\n"
-        };
-        self.stream.write_all(requests).await.ok()?;
-        let stores = loop {
+        if self.is_waiting {
+            requests += "{\"type\":\"node_state\"}\n";
+        }
+        if lists_nodes {
+            requests += "{\"type\":\"stats\"}\n";
+        }
+        requests += "{\"type\":\"ping\"}\n";
+        self.stream.write_all(requests.as_bytes()).await.ok()?;
+        let (mut pong, mut stats) = (None, None);
+        // The pong may overtake the other answer.
+        let mut awaits_stats = lists_nodes;
+        while pong.is_none() || awaits_stats {
             match ServerFrame::decode(&self.line().await?) {
-                Ok(ServerFrame::Pong(pong)) => break pong.stores,
+                Ok(ServerFrame::Pong(answer)) => pong = Some((began.elapsed(), answer.stores)),
+                Ok(ServerFrame::Stats(told)) => (stats, awaits_stats) = (Some(told), false),
+                Ok(ServerFrame::Error(_)) => awaits_stats = false,
                 Ok(ServerFrame::Fitness { state }) => self.fitness = state,
                 Ok(ServerFrame::NodeState { serves, .. }) => self.is_waiting = !serves,
                 _ => {}
             }
-        };
+        }
+        let (rtt, stores) = pong?;
         Some(ProbeResult {
             node: self.node.clone(),
-            rtt: began.elapsed(),
+            rtt,
             stores,
             is_waiting: self.is_waiting,
+            stats,
         })
     }
 

@@ -54,7 +54,7 @@ use std::time::Duration;
 use chat_common::dial;
 use chat_common::spawn::SpawnBoxed;
 use chat_gateway::entrance::Entrance;
-use chat_gateway::{link, nodes};
+use chat_gateway::link;
 use chat_protocol::bridge::entrances::{EntranceFigures, EntranceKind};
 use chat_protocol::public_url::PublicUrl;
 use futures_util::future::BoxFuture;
@@ -192,15 +192,9 @@ impl Bridge {
         spawn(Box::pin(async move {
             link::run(&linked.gateway, &config.secret).await;
         }));
-        spawn(Box::pin(health::probe_all(Arc::clone(&app))));
+        spawn(Box::pin(health::probe_all(Arc::clone(&app), learns)));
         spawn(Box::pin(reporting::run(Arc::clone(&app))));
         spawn(Box::pin(signon::watch_provider(Arc::clone(&app))));
-        if learns {
-            let app = Arc::clone(&app);
-            spawn(Box::pin(async move {
-                nodes::discover_nodes(&app.gateway, || app.health.nodes_up()).await;
-            }));
-        }
         spawn(Box::pin(poll::sweep_expired(Arc::clone(&app))));
         if let Some(acme) = options.acme {
             spawn(Box::pin(acme.run(Arc::clone(&app), address)));

@@ -60,7 +60,6 @@ pub struct Core {
     /// only from secure sessions.
     accepts_secure: bool,
     clock: fn() -> Ts,
-    pongs_sent_at: Instant,
     output: Vec<u8>,
     /// Whether the chat is closed, so that no new guests can join.
     pub(super) is_closed: bool,
@@ -136,7 +135,6 @@ impl Core {
             has_only_old_nodes: false,
             accepts_secure: false,
             clock,
-            pongs_sent_at: now,
             output: Vec::new(),
             is_closed: false,
             last_id: 0,
@@ -324,9 +322,8 @@ impl Core {
         }
     }
 
-    /// Sends the pongs that are due, and answers requests with `unavailable` if they have waited too long for a node.
-    pub fn tick(&mut self, now: Instant) {
-        self.send_pongs(now);
+    /// Answers requests with `unavailable` if they have waited too long for a node.
+    pub fn give_up_waiting(&mut self, now: Instant) {
         let NodeLink::Down { since } = self.link else {
             return;
         };
@@ -359,11 +356,7 @@ impl Core {
     }
 
     /// All sessions get their pongs together, which costs less than a timer for each.
-    fn send_pongs(&mut self, now: Instant) {
-        if now.duration_since(self.pongs_sent_at) < PONG_EVERY {
-            return;
-        }
-        self.pongs_sent_at = now;
+    pub fn send_pongs(&mut self) {
         let pong = pong_frame(None, (self.clock)());
         for session in self.sessions.values() {
             if session.wants_pongs && !session.outbox.has_frames() {

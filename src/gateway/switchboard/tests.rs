@@ -10,7 +10,7 @@ use chat_protocol::Ts;
 use chat_protocol::bridge::SessionId;
 
 use super::RequestError;
-use super::core::{Core, LinkTerms, PONG_EVERY, REQUEST_TIMEOUT};
+use super::core::{Core, LinkTerms, REQUEST_TIMEOUT};
 use super::outbox::{BrowserOutbox, FRAMES_MAX};
 use super::session::{IN_FLIGHT_MAX, ReplyTarget};
 
@@ -106,7 +106,7 @@ impl TestBridge {
 
     fn advance_clock(&mut self, time: Duration) {
         self.now += time;
-        self.core.tick(self.now);
+        self.core.give_up_waiting(self.now);
     }
 }
 
@@ -594,8 +594,8 @@ fn after_keep_alive_a_browser_gets_pongs_whatever_it_waits_for() {
 
     bridge.change_nodes();
     // Pongs do not pile up for a browser that does not read.
-    bridge.advance_clock(PONG_EVERY);
-    bridge.advance_clock(PONG_EVERY);
+    bridge.core.send_pongs();
+    bridge.core.send_pongs();
     alice.assert_frames(&[r#"{"type":"pong","time":5}"#]);
     bob.assert_frames(&[]);
 }
