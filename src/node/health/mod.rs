@@ -145,7 +145,12 @@ impl HealthWatch {
 
     /// Replaces the alarms of a job that looks for them regularly.
     pub(crate) fn set_alarms(&self, job: &'static str, alarms: impl IntoIterator<Item = Alarm>) {
-        lock(&self.found).insert(job, Vec::from_iter(alarms));
+        let alarms = Vec::from_iter(alarms);
+        let count = alarms.len();
+        let before = lock(&self.found).insert(job, alarms);
+        if before.map_or(0, |before| before.len()) != count {
+            self.changed.notify_one();
+        }
     }
 
     /// Records whether retention is paused, and returns since when. The time outlasts restarts.

@@ -3,6 +3,7 @@
 //! They never name a private room.
 
 use std::sync::{Mutex, OnceLock};
+use std::time::Duration;
 
 use chat_common::lock::lock;
 use chat_protocol::RoomName;
@@ -10,6 +11,7 @@ use chat_protocol::checkup::{AlarmDelivery, Checkup, OwnerReach};
 use chat_protocol::fact::Rank;
 use chat_protocol::notify::TargetKind;
 use chat_protocol::stats::{NodeFigures, NodeInfo, Quantiles, RoomFigures, Stats};
+use rustix::time::{ClockId, clock_gettime};
 use sysinfo::{Pid, ProcessRefreshKind, ProcessesToUpdate, System};
 
 use crate::features::{notifications, team};
@@ -141,7 +143,6 @@ async fn figures(shared: &Shared, node: Option<&str>) -> Vec<NodeFigures> {
 /// Returns the detailed statistics of this node.
 pub fn own_figures(shared: &Shared) -> NodeFigures {
     let metrics = &shared.metrics;
-    let store = shared.store.counts();
     // The lock on `People` must be released at the end of the block below, because the later calls to the replicator
     // may take it too.
     let busy = metrics.busy_rooms.top(TOP_ROOMS);
@@ -157,14 +158,22 @@ pub fn own_figures(shared: &Shared) -> NodeFigures {
             .filter(|(room, _)| !shared.access().is_private(room));
         open.map(figures).collect()
     };
+    let alarms = health_reports::own_alarms(shared).into_iter();
+    NodeFigures {
+        memory_bytes: memory_bytes(),
+        alarms: alarms.map(|alarm| alarm.text).collect(),
+        top_rooms,
+        bridges: metrics.bridges.figures(),
+        ..counted_figures(shared)
+    }
+}
+
+/// Returns those of the figures that only have to be read from a counter.
+pub(super) fn counted_figures(shared: &Shared) -> NodeFigures {
+    let metrics = &shared.metrics;
+    let store = shared.store.counts();
     let (messages_per_s, deliveries_per_s) = metrics.rates();
-    let (memory_bytes, cpu_ms) = process_usage();
     let count = |value: i64| u32::try_from(value).unwrap_or(0);
-    let alarms = Vec::from_iter(
-        health_reports::own_alarms(shared)
-            .into_iter()
-            .map(|alarm| alarm.text),
-    );
     NodeFigures {
         node: shared.config.name.clone(),
         uptime_s: shared.started.elapsed().as_secs(),
@@ -180,15 +189,11 @@ pub fn own_figures(shared: &Shared) -> NodeFigures {
         delivery_us: metrics.delivery.quantiles(),
         store_queue: u32::try_from(store.queue).unwrap_or(u32::MAX),
         slow_readers: count(metrics.slow_readers.get()),
-        memory_bytes,
-        cpu_ms,
+        cpu_ms: cpu_ms(),
         store_bytes: shared.health.disk_usage().store_bytes,
         events: store.events,
         peers: shared.replicator().peers(),
         links_refused: metrics.peer_port.links.get(),
-        datagrams_refused: 0,
-        report: None,
-        alarms,
         server: SERVER.to_owned(),
         messages: metrics.messages.get(),
         deliveries: metrics.deliveries.get(),
@@ -200,25 +205,25 @@ pub fn own_figures(shared: &Shared) -> NodeFigures {
         replays: metrics.replays.get(),
         gaps: metrics.gaps.get(),
         commits_failed: store.failed_commits,
-        top_rooms,
-        bridges: metrics.bridges.figures(),
+        ..NodeFigures::default()
     }
 }
 
-/// Returns this process's memory use in bytes and its CPU time in milliseconds. Nodes that share a process report the
-/// same values.
-fn process_usage() -> (u64, u64) {
+/// Nodes that share a process report the same time, and the same memory.
+fn cpu_ms() -> u64 {
+    let used = Duration::try_from(clock_gettime(ClockId::ProcessCPUTime));
+    used.unwrap_or_default().as_millis() as u64
+}
+
+/// Reads several files of `/proc`.
+pub(super) fn memory_bytes() -> u64 {
     static SYSTEM: OnceLock<Option<Mutex<System>>> = OnceLock::new();
     let Some(system) = SYSTEM.get_or_init(|| System::new().ok().map(Mutex::new)) else {
-        return (0, 0);
+        return 0;
     };
     let mut system = lock(system);
     let pid = Pid::from_u32(std::process::id());
-    let what = ProcessRefreshKind::nothing()
-        .without_tasks()
-        .with_memory()
-        .with_cpu();
+    let what = ProcessRefreshKind::nothing().without_tasks().with_memory();
     system.refresh_processes_specifics(ProcessesToUpdate::Some(&[pid]), false, what);
-    let process = system.process(pid);
-    process.map_or((0, 0), |p| (p.memory(), p.accumulated_cpu_time()))
+    system.process(pid).map_or(0, sysinfo::Process::memory)
 }

@@ -1,4 +1,4 @@
-//! Judges the chat's health each second, sends this node's report to the others, and saves what must outlast a restart.
+//! Judges the chat's health, sends this node's report to the others, and saves what must outlast a restart.
 //! `fitness` judges this node. `owners` posts the messages about alarms, and `reminders` those to single members.
 //! `credentials` finds alarms in the accounts.
 
@@ -21,6 +21,9 @@ use crate::shared::supervision::start_job;
 use crate::shared::{Shared, health_reports};
 
 const TICK: Duration = Duration::from_secs(1);
+
+/// A lone node has no other to miss. It judges at once when something tells it of a change, and otherwise this often.
+const JUDGE_ALONE_EVERY: Duration = Duration::from_secs(5);
 
 /// An unchanged report is sent again after this time, because frames may be lost.
 const REPEAT_AFTER: Duration = Duration::from_secs(30);
@@ -73,16 +76,27 @@ async fn watch(shared: Arc<Shared>) {
     let judge_every = watch.tick();
     let mut sent = NodeReport::default();
     let mut sent_at = Instant::now();
+    let mut rests_until = Instant::now();
     loop {
         tokio::select! {
             () = watch.changed.notified() => {}
             () = sleep(judge_every), if judge_every < TICK => {}
             _ = ticks.tick() => {
-                let figures = stats::own_figures(&shared);
-                lock(&watch.load).add(&figures, shared.now());
+                let figures = stats::counted_figures(&shared);
+                lock(&watch.load).add(&figures, shared.now(), stats::memory_bytes);
+                if Instant::now() < rests_until && shared.replicator().nodes().is_empty() {
+                    continue;
+                }
             }
         }
         let health = health_reports::judge_health(&shared);
+        let is_alone = health.nodes.len() == 1;
+        let rest = if is_alone {
+            JUDGE_ALONE_EVERY - TICK / 2
+        } else {
+            Duration::ZERO
+        };
+        rests_until = Instant::now() + rest;
         // The alarms of a start are over within moments.
         if shared.started.elapsed() >= watch.minute() / 4 {
             lock(&watch.record)
@@ -91,6 +105,10 @@ async fn watch(shared: Arc<Shared>) {
         }
         *lock(&watch.latest) = Arc::new(health);
         watch.judged.notify_one();
+        if shared.replicator().nodes().is_empty() {
+            sent = NodeReport::default();
+            continue;
+        }
         let report = health_reports::own_report(&shared);
         let essence = without_numbers(report.clone());
         if essence != sent || sent_at.elapsed() >= REPEAT_AFTER {
