@@ -64,7 +64,17 @@ pub(crate) fn open_writer(path: &Path) -> Result<Connection, StoreError> {
         )));
     }
     migrations::rewrite_if_needed(&conn);
+    // Once a statement's journal has outgrown 64 KiB, SQLite would write those of the whole transaction to a file.
+    conn.pragma_update(None, "temp_store", "MEMORY")?;
     Ok(conn)
+}
+
+/// Rewrites the writer's database. The copy is too large for the memory, so it goes to a temporary file.
+pub(in crate::store) fn vacuum(conn: &Connection) -> Result<(), StoreError> {
+    conn.pragma_update(None, "temp_store", "FILE")?;
+    let result = conn.execute_batch("VACUUM");
+    conn.pragma_update(None, "temp_store", "MEMORY")?;
+    Ok(result?)
 }
 
 /// Opens the log for reading only.
@@ -154,6 +164,19 @@ fn check_and_prepare(conn: &Connection, path: &Path) -> Result<(), StoreError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_writer_keeps_the_journals_of_statements_in_memory_also_after_a_rewrite() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("log");
+        std::fs::write(&path, "").unwrap();
+        let conn = open_writer(&path).unwrap();
+        let is_in_memory =
+            || conn.pragma_query_value(None, "temp_store", |row| row.get(0)) == Ok(2);
+        assert!(is_in_memory());
+        vacuum(&conn).unwrap();
+        assert!(is_in_memory());
+    }
 
     #[test]
     fn commits_and_checkpoints_ask_macos_to_flush_the_cache_of_the_drive() {

@@ -28,6 +28,7 @@ use crate::store::error::StoreError;
 use crate::store::retirement::{INDEXED_FROM_LOGS, SharedDayIndex};
 use crate::store::soft::peer_revisions;
 use crate::store::stats::Counters;
+use crate::store::tables::schema;
 
 /// Capacity of the writer's request queue. The writer usually works through a full queue in less than 100 ms.
 pub(crate) const QUEUE_MAX: usize = 8 * 1024;
@@ -328,7 +329,7 @@ impl Writer {
     fn clear_wal(&self, step: WalStep) -> Result<Option<u64>, StoreError> {
         let conn = &self.log.conn;
         match step {
-            WalStep::Vacuum => Ok(conn.execute_batch("VACUUM").map(|()| None)?),
+            WalStep::Vacuum => schema::vacuum(conn).map(|()| None),
             WalStep::Restart { is_urgent } => {
                 let commit = || erasing::count_wal_clearing(conn);
                 self.checkpoints
