@@ -52,7 +52,9 @@ pub(super) async fn run(context: &Context, arguments: Ack) -> Result<(), ExitErr
     let asked = arguments.parse()?;
     let mut client = context.account().await?;
     let me = client.session().await?.1.uid;
-    let known = known_pages(&mut client, true).await?;
+    // After a storm, the resolved pages take several round trips, and only words can mean one of them.
+    let has_words = !asked.page.is_empty() && !asked.page.eq_ignore_ascii_case("all");
+    let known = known_pages(&mut client, has_words).await?;
     let mut changed = Vec::new();
     let mut outcome = Ok(());
     for page in choose(&asked, &known, &me)? {
