@@ -8,6 +8,7 @@ import { programs, target } from "../../tests/e2e/support/programs.mjs";
 import { histories } from "./history.mjs";
 import { arrivals } from "./parts/arrivals.mjs";
 import { bots } from "./parts/bots.mjs";
+import { churn } from "./parts/churn.mjs";
 import { day } from "./parts/day.mjs";
 import { erasing } from "./parts/erasing.mjs";
 import { idle } from "./parts/idle.mjs";
@@ -35,6 +36,7 @@ const PARTS = {
   disk,
   joining,
   arrivals,
+  churn,
 };
 
 /** These parts cost by the number of people, so their teams are large, and have little history. */
@@ -50,7 +52,7 @@ const { values: options, positionals } = parseArgs({
     people: { type: "string", default: "30,300" },
   },
 });
-const parts = positionals.length > 0 ? positionals : Object.keys(PARTS);
+const parts = positionals.length > 0 ? positionals : Object.keys(PARTS).filter((part) => part !== "churn");
 const teams = String(options.people).split(",").map(Number);
 if (!parts.every((part) => part in PARTS)) throw new Error(`the parts are ${Object.keys(PARTS).join(", ")}`);
 if (!teams.every((people) => Number.isInteger(people) && people >= 6))
