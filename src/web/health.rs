@@ -21,7 +21,7 @@ use futures_util::future::join_all;
 use serde::Serialize;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
-use tokio::time::{Instant, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 use super::app::App;
 use super::http_error::json_response;
@@ -29,6 +29,10 @@ use super::trusted_proxies::Caller;
 
 /// How often each node is probed.
 const PROBE_EVERY: Duration = Duration::from_secs(1);
+
+/// After a change of the link, the other nodes' probes get this long to tell their names. Otherwise a node that is configured
+/// by its host name would be listed by its IP address too.
+const SETTLE_DELAY: Duration = Duration::from_millis(100);
 
 /// How long a node may take to respond.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
@@ -249,14 +253,16 @@ async fn probe_loop(app: &App, address: &str, learns: bool) {
     let mut link = app.gateway.switchboard.link.subscribe();
     let is_own =
         |link: &LinkState| matches!(link, LinkState::Up { address: own, .. } if own == address);
-    let mut lists_nodes = false;
+    // Each new list of nodes restarts the probes, so the first one must not ask for another at once.
+    let mut is_first = true;
     loop {
-        // A new link's node is asked at once, because it may be lost again soon.
+        // A new link's node is asked soon, because it may be lost again.
         tokio::select! {
+            biased;
             _ = ticks.tick() => {}
-            _ = link.wait_for(is_own), if learns && !lists_nodes => {}
+            _ = link.changed(), if learns => sleep(SETTLE_DELAY).await,
         }
-        lists_nodes = learns && is_own(&link.borrow());
+        let lists_nodes = learns && !std::mem::take(&mut is_first) && is_own(&link.borrow());
         let asking = probe_once(address, connected.take(), lists_nodes);
         let (probe, answer) = timeout(PROBE_TIMEOUT, asking).await.ok().flatten().unzip();
         app.health.record(address, answer.as_ref());

@@ -1,5 +1,5 @@
 //! A node's state for judging the chat's health. `shared::health_reports` gathers the reports and judges, and `features::status`
-//! does that each second, saves, and tells the owners.
+//! does that regularly, saves, and tells the owners.
 //!
 //! Reading order: `roster` (which nodes and bridges count), `peers` (the other nodes' reports), `journal` (since when
 //! alarms last), `notices` (what the owners were told), `disk`, `load`. All but `peers` are pure.
@@ -132,7 +132,7 @@ impl HealthWatch {
         self.minute() / 4
     }
 
-    /// Returns how often the alarms are judged: each second, and at least five times in a turn. With fewer ticks, two
+    /// Returns how often the alarms are judged, unless a lone node is well: each second, and at least five times in a turn. With fewer ticks, two
     /// nodes would find that it is their turn at the same moment.
     pub(crate) fn tick(&self) -> Duration {
         (self.turn() / 5).min(Duration::from_secs(1))

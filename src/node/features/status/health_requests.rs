@@ -56,7 +56,7 @@ pub(super) async fn extra_figures(
     Ok(answer::ExtraFigures { nodes })
 }
 
-/// Anybody may ask, so the counts are those of the last second, which cost nothing.
+/// Anybody may ask, so the counts are those of the last judging, which cost nothing.
 pub(super) fn alarm_counts(
     shared: &Shared,
     _: Option<&Actor>,

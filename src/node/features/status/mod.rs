@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `node_requests`, `stats` | `ping`, `stats` and the other requests about this node |
 //! | `health_requests`, `operator_requests`, `admin` | the health of all machines, for clients, `chat doctor` and administrators |
-//! | `jobs` | judging the health each second, and telling the owners and members of problems |
+//! | `jobs` | judging the health regularly, and telling the owners and members of problems |
 //!
 //! `health` in the core keeps the reports and the list of machines, because starting and taking turns depend on them.
 

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use chat_common::lock::lock;
 use chat_common::ticks;
-use chat_protocol::health::{NodeFrame, NodeReport};
+use chat_protocol::health::{NodeFrame, NodeReport, Presence};
 use tokio::time::sleep;
 
 use super::stats;
@@ -22,7 +22,7 @@ use crate::shared::{Shared, health_reports};
 
 const TICK: Duration = Duration::from_secs(1);
 
-/// A lone node has no other to miss. It judges at once when something tells it of a change, and otherwise this often.
+/// While all is well, a lone node judges only this often, unless something tells it of a change.
 const JUDGE_ALONE_EVERY: Duration = Duration::from_secs(5);
 
 /// An unchanged report is sent again after this time, because frames may be lost.
@@ -90,8 +90,10 @@ async fn watch(shared: Arc<Shared>) {
             }
         }
         let health = health_reports::judge_health(&shared);
-        let is_alone = health.nodes.len() == 1;
-        let rest = if is_alone {
+        let is_calm = health.nodes.len() == 1
+            && health.alarms.is_empty()
+            && (health.bridges.iter()).all(|bridge| bridge.state == Presence::Up);
+        let rest = if is_calm {
             JUDGE_ALONE_EVERY - TICK / 2
         } else {
             Duration::ZERO
