@@ -1,14 +1,33 @@
-# the parts that `all` leaves out, for some hours; a failure does not stop the others (as root)
+# the parts that `all` leaves out, for some hours; a failure does not stop the others, and the next run goes on with those that have not passed, unless it has `--anew` (as root)
 parts=(self-tests simulation platforms workflows ntfy monitors bots mcp traefik export previous drill package fuzz) summary=()
+[[ ${*:---anew} == --anew ]] || fail "usage: ./test release [--anew]"
+
+# A result holds only for the sources that it was run with, also those that are not committed.
+sources=$({ git rev-parse 'HEAD^{tree}'; git diff HEAD; git ls-files -z --others --exclude-standard | xargs -0r sha256sum; } | sha256sum)
+passed=$target/release-checks/${sources:0:16}
+[ $# -eq 0 ] || rm -rf "$passed"
+mkdir -p "$passed"
+
+check() {
+  if [ -f "$passed/$1" ]; then
+    summary+=("passed   ./test $1, on $(<"$passed/$1")")
+  elif ./test "$1"; then
+    date '+%F at %R' >"$passed/$1"
+    summary+=("passed   ./test $1")
+  else
+    summary+=("FAILED   ./test $1")
+  fi
+}
+
+# New advisories appear without a change of the sources.
+rm -f "$passed/advisories"
 install_cargo_deny
 if cargo-deny fetch db; then
-  parts=(advisories "${parts[@]}")
+  check advisories
 else
   summary+=("NOT RUN  ./test advisories, because their database cannot be downloaded")
 fi
-for part in "${parts[@]}"; do
-  if ./test "$part"; then summary+=("passed   ./test $part"); else summary+=("FAILED   ./test $part"); fi
-done
+for part in "${parts[@]}"; do check "$part"; done
 step "the checks of a release"
 printf '%s\n' "${summary[@]}"
 [[ ${summary[*]} != *FAILED* ]]
