@@ -1,13 +1,34 @@
-//! Checks `docs/PROTOCOL.md` against the code: every example on that page can be parsed and written back without a
-//! change, and the page names every frame and error code.
+//! Checks `docs/PROTOCOL.md` against the code: its examples are valid frames, and it has every error code and the
+//! right limits. Also compares `docs/reference/REQUESTS.md` with the tables; `CHAT_BLESS=1` writes that page instead.
+
+mod reference;
 
 use std::path::Path;
 
 use serde_json::Value;
 
 use super::error::ErrorCode;
-use super::golden_tests::{CLIENT, SERVER, type_of};
 use super::{Response, decode::decode};
+
+/// The text above this line of `REQUESTS.md` is written by hand.
+const MARK: &str =
+    "<!-- The rest is generated: CHAT_BLESS=1 cargo test -p chat-protocol reference -->\n";
+
+#[test]
+fn the_reference_of_requests_is_up_to_date() {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/reference/REQUESTS.md");
+    let page = std::fs::read_to_string(&path).unwrap();
+    let (introduction, stored) = page.split_once(MARK).unwrap();
+    let generated = reference::generate();
+    if std::env::var_os("CHAT_BLESS").is_some() {
+        std::fs::write(path, [introduction, MARK, &generated].concat()).unwrap();
+    } else {
+        assert!(
+            stored == generated,
+            "REQUESTS.md is outdated: run CHAT_BLESS=1 cargo test -p chat-protocol reference"
+        );
+    }
+}
 
 fn page() -> String {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/PROTOCOL.md");
@@ -47,12 +68,8 @@ fn every_example_in_the_protocol_page_is_a_valid_frame() {
 }
 
 #[test]
-fn the_protocol_page_documents_every_frame_and_error_code() {
+fn the_protocol_page_documents_every_error_code() {
     let page = page();
-    for kind in CLIENT.lines().chain(SERVER.lines()).map(type_of) {
-        let example = format!(r#"{{"type":"{kind}""#);
-        assert!(page.contains(&example), "no example of {kind}");
-    }
     for code in ERROR_CODES {
         let name = serde_json::to_string(code).unwrap().replace('"', "`");
         assert!(page.contains(&name), "{name} is not on the page");

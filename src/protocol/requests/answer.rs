@@ -1,4 +1,6 @@
 //! The table of a server's frames. Each row becomes a variant of [`ServerFrame`] and a type, such as `answer::Pins`.
+//!
+//! The comments of the rows and of their fields become a part of `docs/reference/REQUESTS.md`.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -20,56 +22,93 @@ frames! {
     #[cfg_attr(test, derive(ts_rs::TS), ts(optional_fields))]
     enum ServerFrame, rows [#[cfg_attr(test, derive(ts_rs::TS))]];
 
-    /// The first line of every connection.
+    /// The [first line](../PROTOCOL.md#2-opening) of every connection.
     "connect" Connect(server::Connect),
-    /// The client's user and session; answers `user_join`.
+    /// The user who is signed in, and the `token` that signs them in again. After an invitation, the client joins the
+    /// `rooms`. `former` is a member's old name, by which others can still mention them for 90 days.
     "session" Session(server::Session),
-    /// The current state of the room; answers `join`.
+    /// The state of a room that the session has entered. `created` says that this request has created it, so that a client
+    /// can notice a misspelt name. `users` has 100 of the `total` at most, `read` is the user's read marker, and
+    /// `retention` the days after which messages are deleted.
     "room" Room(Box<server::Room>),
-    /// Confirms a request; answers `leave`, `remove_room`, `away`, `read`, `edit`, `delete`, `react`.
+    /// Confirms a request. If the request has written an event, the frame has the event's `ts`, `origin` and `seq`.
     "ok" Ok(server::Done),
     /// A user has entered the room. Further sessions of the same user that enter it are not reported.
     "user_join" UserJoin(server::UserJoined),
-    /// A user has left the room: none of the user's sessions is in it any more.
+    /// A user's last session has left the room. `reason` is `leave`, `quit`, `lost`, or that of a `disconnect`. Only
+    /// `leave` means more than that the user has gone offline.
     "user_leave" UserLeave(server::UserLeft),
-    /// For a large room: the users who entered and left since the last `user_list_update`. In the answer to `who`: all
-    /// users in the room.
+    /// In a room with over 100 users online: those who have `joined` and `left` since the last such frame. With `users`, it
+    /// replaces the list, as in the answer to `who`. A private room of up to 100 members also gets it when its `members`
+    /// change.
     "user_list_update" UserListUpdate(server::UserListUpdate),
     /// A user went away or came back.
     "away" Away(server::AwayChanged),
-    /// A user has a new name.
+    /// A user has a new name. That also happens after a network partition in which two users got the same name: the earlier
+    /// user keeps it.
     "renamed" Renamed(server::Renamed),
-    /// Answers `rooms`.
+    /// The list of rooms. Each entry has these fields:
+    ///
+    /// - `joined`: this session is in the room.
+    /// - `own`: the user is a member, so clients open the room at each start. `lobby` is never `own`.
+    /// - `visited`: the user has read the room and not left it, so a new device can open it.
+    /// - `unread`: the messages after the read marker. In `own` and private rooms, it leaves out the user's own, deleted
+    ///   and ignored ones. It is 0 for a public room that is neither `joined`, `visited`, nor among the 200 with the newest
+    ///   messages.
+    /// - `user`: the old name of the other person, in a conversation that is named by their `uid`.
     "rooms" Rooms(server::RoomList),
     /// The room has a new topic.
     "topic" Topic(server::TopicChanged),
-    /// The message is stored; answers `send`.
+    /// The message [is stored](../PROTOCOL.md#4-messages) on `copies` nodes.
     "sent" Sent(server::Sent),
-    /// A message, for everyone in the room.
+    /// A message, for every session in the room. Lists of messages have the same fields. `late` marks a message that a node
+    /// stored more than 5 s after its `ts`, and behind newer ones.
     "new_message" NewMessage(Message),
     /// A change of a message: its new text, its deletion, or its reactions.
     "message_update" MessageUpdate(server::MessageUpdate),
-    /// A page of messages; answers `history`.
+    /// A page of messages. For a direct conversation, `with` has the other user's `uid`, and `here` if they are online.
     "history" History(server::History),
     /// The client has missed too many events for the server to replay. The client should fetch them with a `history`
     /// request that passes this frame's `since`.
     "gap" Gap(server::Gap),
-    /// A user starts or stops typing.
+    /// A user starts or stops typing. Hide the notice after 6 s without another one, or when the user's message arrives.
     "typing" Typing(server::Typing),
     /// Another session of the same user has advanced the user's read marker.
     "read" Read(server::ReadMoved),
-    /// Answers `search`.
+    /// The messages that `search` has found. `"indexed":false` says that a later search may find more.
     "results" Results(server::Results),
-    /// Answers `ping`.
+    /// A sign of life. `"stores":false` says that the node cannot write to its disk, and so shows no new messages.
     "pong" Pong(server::Pong),
-    /// Answers `stats`.
+    /// The nodes, and perhaps their statistics. `nodes` leaves out a node for two minutes after a normal shutdown. Then,
+    /// and at once for a lost node, it has `down_s`. `figures` has the nodes that have answered within a second. Times are
+    /// microseconds unless the name says otherwise, and sizes are bytes.
+    ///
+    /// | field of `figures` | says |
+    /// |---|---|
+    /// | `sessions`, `connections`, `rooms` | open here, with those of bridges; the public rooms |
+    /// | `messages_per_s`, `deliveries_per_s` | in the last full second; `messages` and `deliveries` since the start |
+    /// | `commit_us`, `delivery_us` | from a message's arrival to the disk, and to the sockets, in the last two minutes |
+    /// | `store_queue`, `slow_readers` | requests that wait for the database; readers that catch up from it |
+    /// | `memory_bytes`, `cpu_ms` | of the whole process |
+    /// | `store_bytes`, `events` | the size of the database; the events in it |
+    /// | `peers` | each other node, with the `lag_events` that it has not confirmed, and `clock_offset_us`, its clock less this one's |
+    /// | `merged`, `late` | events that were missed and fetched; messages that came after newer ones |
+    /// | `refused`, `throttled` | requests that got an error; those that came too fast, and surplus connections |
+    /// | `faults`, `commits_failed` | requests that failed by the node's fault; transactions that were not written |
+    /// | `replays`, `gaps` | readers that fell behind what is in memory; readers that got `gap` |
+    /// | `links_refused` | connections and frames that the peer port has rejected |
+    /// | `top_rooms` | the 20 rooms with the most messages in the last minute, without direct conversations |
+    /// | `bridges` | the connected bridges, and when the certificate for browsers expires |
+    /// | `alarms` | what a person should look at, in words |
     "stats" Stats(Box<crate::stats::Stats>),
-    /// The server closes the connection after this frame.
+    /// The server closes the connection after this frame. `reason` is `quit`, `shutting_down`, `kicked`, `banned`, `flood`,
+    /// `too_many_connections` or `replaced`.
     "disconnect" Disconnect(server::Disconnect),
-    /// The request was not carried out.
+    /// The request has [failed](../PROTOCOL.md#8-errors).
     "error" Error(server::ErrorFrame),
+    /// A ticket. `url` opens the web app with it, and is absent if the nodes do not know the public address.
     "ticket" Ticket(TicketInfo),
-    /// Tells the user's devices that the user's rank has changed.
+    /// The user's role has changed.
     "rank" Rank {
         rank: fact::Rank,
     },
@@ -79,17 +118,17 @@ frames! {
         device: String,
         address: String,
     },
-    /// Tells a user that somebody has added them to a private room, or made them a manager of it.
+    /// Somebody has added the user to a private room, or made them its moderator.
     "invited" Invited {
         room: String,
-        /// The name of the user who has added them, or made them a manager.
+        /// The name of the user who has added them, or made them a moderator.
         by: String,
-        /// Whether the user was in the room already, and is one of its managers from now on.
+        /// Whether the user was in the room already, and is one of its moderators from now on.
         #[serde(skip_serializing_if = "std::ops::Not::not", default)]
         #[cfg_attr(test, ts(optional, as = "Option<bool>"))]
         manager: bool,
     },
-    /// Tells the user's other devices that the user has joined a room, so that they open it too.
+    /// The user has become a member of a room, so the client joins it.
     "joined" Joined {
         room: String,
     },
@@ -98,24 +137,24 @@ frames! {
     "kept" Kept {},
     /// Tells a user that somebody has muted them (they may read, but not write), or that this has ended.
     "muted" Muted {
-        /// `None` if the user is muted in the whole chat.
+        /// Absent if the user is muted in the whole chat.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         room: Option<String>,
-        /// `None` if the user may write again.
+        /// Absent if the user may write again.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         until: Option<Ts>,
         #[serde(skip_serializing_if = "String::is_empty", default)]
         #[cfg_attr(test, ts(optional, as = "Option<String>"))]
         why: String,
     },
-    /// Tells a session that its user can no longer see this room.
+    /// The session is no longer in this room, and gets nothing more of it.
     "expelled" Expelled {
         room: String,
         /// The room's new name, if the user can still see the room under another name. The client then joins it again.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         now: Option<String>,
     },
-    /// Tells the sender of a direct message that its recipient, a guest, has moved to another account.
+    /// The guest to whom the user has written has moved to another account. It comes once in a session.
     "successor" Successor {
         /// The conversation with the guest.
         room: String,
@@ -129,7 +168,7 @@ frames! {
     },
     /// Says after how many days messages are deleted. Everybody in a room gets this frame when the number changes.
     "retention" Retention {
-        /// `None` for the whole chat.
+        /// Absent for the whole chat.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         room: Option<String>,
         /// For a room, the shorter of its own limit and the chat's. 0 if messages are kept for good.
@@ -160,19 +199,19 @@ frames! {
     "people" People {
         people: Vec<PersonInfo>,
     },
-    /// Confirms that a user was removed (banned) from the chat, or that the ban was lifted.
+    /// A user was banned, or the ban was lifted.
     "removed" Removed {
         user: String,
         /// `false` if the ban was lifted.
         removed: bool,
-        /// Whether the chat is open to everybody. If so, the removed user can come back under another name.
+        /// Whether the chat is open to everybody. If so, the banned user can come back under another name.
         open: bool,
-        /// The user's apps (bots or scripts) that can still send messages. The removal revokes only the tokens of apps
+        /// The user's apps (bots or scripts) that can still send messages. The ban revokes only the tokens of apps
         /// that can also read rooms.
         #[serde(skip_serializing_if = "Vec::is_empty", default)]
         #[cfg_attr(test, ts(optional, as = "Option<Vec<String>>"))]
         apps: Vec<String>,
-        /// The nodes that have not confirmed the removal yet. On such a node, the user may still be connected.
+        /// The nodes that have not confirmed the ban yet. On such a node, the user may still be connected.
         nodes: Vec<UnconfirmedNode>,
     },
     "access" Access {
@@ -180,7 +219,7 @@ frames! {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         room: Option<String>,
         access: accounts::Access,
-        /// For an open chat: the guests who were online in the last 30 days. For a closed chat: the guests who may stay
+        /// For an open chat: the guests who were online in the last 30 days. For an invite-only chat: the guests who may stay
         /// signed in. For a room: the people in it.
         keep: Vec<PersonInfo>,
         nodes: Vec<UnconfirmedNode>,
@@ -190,7 +229,7 @@ frames! {
         /// Whether there are older entries.
         more: bool,
     },
-    /// Answers `list_rooms`, `browse_rooms` and `archived_rooms`, in the order of the names.
+    /// A page of rooms, in the order of the names. The entries are as in `rooms`.
     "rooms_page" RoomsPage {
         rooms: Vec<RoomInfo>,
         /// The `after` of the next page; absent on the last page.
@@ -200,10 +239,11 @@ frames! {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         partial: Option<bool>,
     },
-    /// A room has come or gone since the user last asked `browse_rooms` without counts.
+    /// A room has come or gone since the user last asked `browse_rooms` without counts. Many clients get it together, so
+    /// wait a random time before asking again.
     "rooms_changed" RoomsChanged {},
-    /// Answers `rename_room`. It also follows each change of a room that the user is in, and a `join` of a room that is
-    /// archived or by a former name.
+    /// A room's present name, its `former` names, and whether it is archived. It follows each change of a room that the
+    /// user is in. It also comes, before or after the answer, for a `join` of an archived room or by an old name.
     "room_state" RoomState(super::RoomState),
     "room_archived" RoomArchived(super::RoomArchived),
     "external_invitation" ExternalInvitation(Box<super::ExternalInvitation>),
@@ -213,6 +253,7 @@ frames! {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         next: Option<String>,
     },
+    /// The result of `set_external`. `stopped_apps` and `no_longer_moderates` list its side effects, if there are any.
     "external_set" ExternalSet(Box<super::ExternalSet>),
     /// Answers `list_people`, in the order of the ids.
     "people_page" PeoplePage {
@@ -234,12 +275,12 @@ frames! {
     },
     "node_state" NodeState {
         node: String,
-        /// False while the node lets nobody in, because it lacks the other nodes' decisions.
+        /// False while the node lets nobody in, because it lacks the other nodes' account changes.
         serves: bool,
         /// Why the node lets nobody in, serves only what a backup knew, or cannot use NATS.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         note: Option<String>,
-        /// The linked nodes that lack many of this node's events.
+        /// The connected nodes that lack many of this node's events.
         behind: Vec<String>,
         /// The messages that a session may send in a second; 0 without a limit.
         #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -248,15 +289,18 @@ frames! {
     },
     /// Answers `fitness`, and follows each change.
     "fitness" Fitness { state: crate::health::Fitness },
+    /// The counts of `erase`. `done` is false if it has only counted. `former` names the person's earlier accounts, and
+    /// `nodes` those that have not confirmed.
     "erased" Erased(super::Erased),
-    /// The messages that were written before this time have expired.
+    /// Drop the messages that were written before this time. It comes about once a minute while a retention limit applies.
     "expired" Expired {
         /// Absent for all rooms and conversations.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         room: Option<String>,
         before: Ts,
     },
-    /// The user has to sign on again soon, or will be removed until they do.
+    /// The user's [single sign-on](../PROTOCOL.md#single-sign-on) expires soon. It comes after `session` and once a day,
+    /// from three days before.
     "sign_on_due" SignOnDue {
         /// Absent if an earlier notice no longer holds.
         #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -266,12 +310,13 @@ frames! {
     },
     /// Answers a request that has nothing to report.
     "done" Done {},
-    /// Answers `unread`, in the order of the names.
+    /// The counts of each room, in the order of the names. `first` is the oldest unread message, and `people` are the
+    /// others in a conversation.
     "unread" Unread {
         rooms: Vec<RoomUnread>,
         /// The events that the counts include.
         since: VersionVector,
-        /// The log that the node writes. While that is the same, the node has lost no event.
+        /// The origin that the node writes. While that is the same, the node has lost no event.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         origin: Option<Origin>,
         #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -289,9 +334,11 @@ frames! {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         only_read: Option<bool>,
     },
-    /// A new message notifies the user, who is not in its room.
+    /// A new message notifies the user, who is not in its room; ask `unread` for that room. It also comes in any room after
+    /// an edit that notifies the user.
     "mentioned" Mentioned { message: Box<Message> },
-    /// Comes instead of `mentioned` if some session of the user is in the room. It is for the other sessions.
+    /// Comes instead of `mentioned` if some session of the user is in the room. That session ignores it, and the others
+    /// treat it as `mentioned`.
     "called" Called { message: Box<Message> },
     "mentions" Mentions {
         messages: Vec<Message>,
@@ -311,12 +358,29 @@ frames! {
         count: u32,
         mentions: u32,
     },
-    /// Answers `notify` and `notify_target`, and follows each change.
+    /// The user's notification settings. It follows each change.
+    ///
+    /// - `levels` has the rooms that differ from their default. `paused_until` is the end of a pause.
+    /// - `stored` is false until the first change of `words` or `ignore`, and `quiet` is absent until its first change. A
+    ///   client can then send what it has kept so far.
+    /// - `kinds` are the kinds of targets that the node offers.
+    /// - `targets` has no addresses and keys. `problem` is this node's last failure, and `confirmed_at` when the button of
+    ///   a notification was used. Only answers have `this_device`.
     "notify" Notify(Box<NotifySettings>),
-    /// Answers `team` and `set_team`, and follows each change.
+    /// The team's settings. It follows each change. Before signing in, `rooms` is empty.
+    ///
+    /// - `url` is the public address.
+    /// - `welcome` tells an owner to offer the first steps.
+    /// - `exposed` tells an administrator that the chat is open, and that other machines can reach it.
+    /// - `trial` is present while `chat up` runs an open chat for its own machine only.
     "team" Team(super::TeamInfo),
+    /// The team's invitation. Without one, the frame has no fields.
     "team_invitation" TeamInvitation(super::TeamInvitation),
-    /// Answers `directory` and `profile`. Without `re`, it has the entries that have changed.
+    /// People of the chat. Without `re`, it has the entries that have changed. Only `name` identifies a person, so always
+    /// show it.
+    ///
+    /// `presence` is `online`, `away`, `offline` or `removed`. `dnd_until` is the end of a pause or of quiet hours. No
+    /// notice comes when that time or `status_until` passes.
     "directory" Directory {
         people: Vec<Person>,
         /// The ids of the apps that send, or once sent, to rooms that the user may see.
@@ -337,7 +401,8 @@ frames! {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         partial: Option<bool>,
     },
-    /// Somebody has become a member of an open room or has left it, or the user has.
+    /// Somebody has become a member of a public room or has left it, or the user has in any room. If the user has left,
+    /// send `leave` and close the room.
     "member_changed" MemberChanged {
         room: String,
         user: NamedUser,
@@ -358,7 +423,7 @@ frames! {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         broadcasts: Option<Vec<MessageId>>,
     },
-    /// The author of this reply has also sent it to the room.
+    /// The author of this reply has also sent it to the room. Show it there, and ask for the room's counts.
     "reply_broadcast" ReplyBroadcast { room: String, id: MessageId },
     /// Answers `thread`: the first message and its replies, the oldest first.
     "thread" Thread {
@@ -371,6 +436,7 @@ frames! {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         timeline: Option<Vec<super::PageEvent>>,
     },
+    /// The state of a thread for the user. `id` is the thread's first message.
     "thread_state" ThreadState(super::ThreadState),
     "followed_threads" FollowedThreads {
         threads: Vec<ThreadState>,
@@ -393,20 +459,28 @@ frames! {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         state: Option<Box<ThreadState>>,
     },
-    /// Answers `groups` and `set_group`, and follows each change.
+    /// The groups. It follows each change. For a group that has been paged, `warning` also names the people without a
+    /// notification device.
     "groups" Groups {
         groups: Vec<Group>,
         /// Names the banned people whom `set_group` has left out.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         warning: Option<String>,
     },
-    /// The user's new message has words with `@` that notify nobody. Also answers `uncalled`.
+    /// The user's new or edited message has words with `@` that notify nobody: unknown names, apps, banned people, and
+    /// those who cannot read the room. A `word` with a space is a full name.
     "uncalled" Uncalled {
         room: String,
         id: MessageId,
         words: Vec<UncalledWord>,
     },
-    /// Answers `urgent`, `urgent_messages` and `acknowledge`. Without `re`, it has those that have changed.
+    /// [Pages](../PROTOCOL.md#urgent-messages). Without `re`, it has those whose `state`, `round` or `people` have changed,
+    /// and goes to all who may read the room.
+    ///
+    /// - `headline` has up to 100 characters, for banners. A deleted message has an empty `text`.
+    /// - `alert` says what to do at each `round`: `notify` the user, only `show` that the page waits, or `none`.
+    /// - `may_resolve` and `may_snooze` are the user's rights. `may_acknowledge` is true for people in the rotation whom
+    ///   the page does not notify yet.
     "urgent_messages" UrgentMessages {
         messages: Vec<UrgentMessage>,
         #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -415,17 +489,20 @@ frames! {
     "unpageable" Unpageable { names: Vec<String> },
     /// `ics` is the text of an iCalendar file.
     "calendar" Calendar { ics: String },
-    /// Answers `report_alerts`. `stored` is absent while further parts have to come.
+    /// Answers `report_alerts`. `stored` is absent while further parts have to come. Its `waiting` says why the alerts
+    /// cannot page yet, and `unpageable` names those who would not be paged.
     "reported" Reported {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         stored: Option<super::StoredReport>,
     },
+    /// Messages with up to 6,000 open alerts. `age_s` and `unchanged_s` are the seconds since a message was sent, and since
+    /// its last edit.
     "open_alerts" OpenAlerts { messages: Vec<super::AlertMessage> },
-    /// Answers `find`, the newest first.
+    /// The messages that `find` has found. Show the `notes` above them.
     "found" Found {
         messages: Vec<Message>,
         more: bool,
-        /// False while the search index lacks a part of the log.
+        /// False while the search index lacks some messages.
         indexed: bool,
         /// Sentences that say what the query leaves out, and how its authors were understood.
         #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -456,13 +533,21 @@ frames! {
         room: String,
         messages: Vec<Message>,
         more: bool,
-        /// False while the search index lacks a part of the log, so that files may be missing.
+        /// False while the search index lacks some messages, so that files may be missing.
         indexed: bool,
     },
-    /// Answers `extra_figures`. It leaves out the nodes that are down.
+    /// The nodes that have answered within half a second. `wanted` counts the files that a node lacks, and `entrances`
+    /// lists its bridges' ports, each with `kind` (`ssh`, `irc` or `irc_tls`), `address` and `sessions`.
     "extra_figures" ExtraFigures { nodes: Vec<crate::extra_figures::ExtraFigures> },
     /// Answers `receipts` without `rooms`.
     "receipts" Receipts { rooms: super::RoomReceipts },
+    /// The alarms, nodes and bridges. `level` is `alarm`, `warning` or `advice`. Two alarms with the same `kind` and
+    /// `subject` are one trouble; `text` and `fix` are for people, and may change.
+    ///
+    /// `state` is `up`, `stopped` (shut down less than two minutes ago), `awaited` (no time to connect yet) or `down`. A
+    /// node's `backlog` counts the `events`, `facts`, `personal` changes and `files` that it has yet to fetch, and as
+    /// `unavailable_events` and `unavailable_files` those that no node in its reach has. It has all that the others had
+    /// announced `lag_ms` ago. `is_stuck` says that nothing of the backlog has arrived for minutes.
     "health" Health(Box<crate::health::Health>),
     /// Answers `load_history`: a sample for each second, the oldest first. It has none if the node is down.
     "load_history" LoadHistory {
@@ -488,9 +573,14 @@ frames! {
         entries: Vec<AuditRecord>,
         more: bool,
     },
+    /// A table of the administration. A cell is `null`, a number, a text, a list of texts, or an object with `time` or
+    /// `warning`. Later versions may add columns, so find them by `key`.
     "admin_table" AdminTable(crate::admin::Table),
+    /// A row with its forms. For a page, `thread` is its message.
     "admin_details" AdminDetails(crate::admin::RowDetails),
     "admin_report" AdminReport(crate::admin::ChangeReport),
+    /// The result of `ban`. The `apps` still send, unlike the `stopped_apps`. `emptied_groups` have lost their last member,
+    /// and in `rotations` others take over. `nodes` have not confirmed the ban yet.
     "banned" Banned(super::Banned),
     /// Answers `ways_in`, in the order of the ids.
     "ways_in" WaysIn {
@@ -498,12 +588,13 @@ frames! {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         next: Option<String>,
     },
-    /// Answers `end_access`, with the texts of the first entries that have ended.
+    /// Answers `end_access`, with the texts of the first entries that it has revoked.
     "access_ended" AccessEnded {
         ended: Vec<String>,
         more: u32,
         nodes: Vec<UnconfirmedNode>,
     },
+    /// The state of the user's two-factor authentication. `due` says that they should set it up.
     "second_factor" SecondFactor(Box<super::FactorStatus>),
     "second_factor_policy" SecondFactorPolicy(super::FactorPolicy),
     /// Precedes the error of a `user_join` or `password` that lacks only the right `one_time_code`.
@@ -549,7 +640,7 @@ frames! {
     "history_changed" HistoryChanged {},
     /// Comes before `history_changed`, while clients still have the messages that the restore has lost.
     "restored" Restored(super::restore::Restore),
-    /// Says why `offline_copy` is refused: the node has only a backup's data, and may still get more.
+    /// Says why `offline_copy` is rejected: the node has only a backup's data, and may still get more.
     "serves_backup" ServesBackup(super::restore::BackupCoverage),
     "located" Located {
         room: String,

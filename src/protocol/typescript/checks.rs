@@ -195,10 +195,7 @@ type Tokens = Peekable<IntoIter<String>>;
 
 /// Splits a definition into words and signs, without its comments. The opening of a mapped type is one token, `{[`.
 fn tokens(definition: &str) -> Vec<String> {
-    let mut parts = definition.split("/**");
-    let first = parts.next().unwrap_or_default();
-    let after_comments = parts.map(|part| part.split_once("*/").unwrap().1);
-    let code: String = std::iter::once(first).chain(after_comments).collect();
+    let code = super::without_comments(definition);
     let spaced = code.chars().map(|c| {
         if c.is_alphanumeric() || "_\" ".contains(c) {
             c.to_string()

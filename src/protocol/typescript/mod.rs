@@ -12,7 +12,7 @@ use std::path::Path;
 
 use ts_rs::{Config, TS, TypeVisitor};
 
-pub(crate) use self::requests::RequestRows;
+pub(crate) use self::requests::{RequestRows, RequestSignature, request_signatures};
 use crate::{ClientFrame, Re, ServerFrame};
 
 const HEAD: &str = "// Made from src/protocol by `CHAT_BLESS=1 cargo test -p chat-protocol typescript`. Not to be edited.\n";
@@ -25,6 +25,17 @@ struct Declarations<'a> {
     by_name: BTreeMap<String, String>,
     /// The right sides of the declarations, by name.
     definitions: BTreeMap<String, String>,
+}
+
+impl<'a> Declarations<'a> {
+    fn new(config: &'a Config) -> Self {
+        Declarations {
+            config,
+            seen: HashSet::new(),
+            by_name: BTreeMap::new(),
+            definitions: BTreeMap::new(),
+        }
+    }
 }
 
 impl TypeVisitor for Declarations<'_> {
@@ -50,12 +61,7 @@ impl TypeVisitor for Declarations<'_> {
 
 fn frame_types() -> String {
     let config = Config::new().with_large_int("number");
-    let mut all = Declarations {
-        config: &config,
-        seen: HashSet::new(),
-        by_name: BTreeMap::new(),
-        definitions: BTreeMap::new(),
-    };
+    let mut all = Declarations::new(&config);
     all.visit::<ServerFrame>();
     all.visit::<Re>();
     let mut requests = RequestRows::new(all);
@@ -70,6 +76,13 @@ fn frame_types() -> String {
         "{imports}\n{}\n{request_types}\n{answer_types}\n{checks}",
         body.join("\n")
     )
+}
+
+fn without_comments(definition: &str) -> String {
+    let mut parts = definition.split("/**");
+    let first = parts.next().unwrap_or_default();
+    let after_comments = parts.map(|part| part.split_once("*/").unwrap().1);
+    std::iter::once(first).chain(after_comments).collect()
 }
 
 fn check_file(name: &str, body: &str) {

@@ -1,10 +1,12 @@
 //! Collects the rows of the table of requests, and writes their TypeScript types.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write;
 
-use ts_rs::{TS, TypeVisitor};
+use ts_rs::{Config, TS, TypeVisitor};
 
-use super::Declarations;
+use super::{Declarations, without_comments};
+use crate::ClientFrame;
 
 pub(crate) struct RequestRows<'a> {
     /// Gets the types of the fields.
@@ -19,6 +21,34 @@ struct Row {
     properties: String,
     /// Such as ` & Claim`.
     intersections: String,
+}
+
+/// A row as the reference of requests shows it.
+pub(crate) struct RequestSignature {
+    /// Such as `room: RoomRef, limit?: number`.
+    pub fields: String,
+    pub answers: Vec<String>,
+}
+
+/// Returns the signature of each row, and the declarations of the types that the signatures name.
+pub(crate) fn request_signatures() -> (Vec<RequestSignature>, String) {
+    let config = Config::new().with_large_int("number");
+    let mut requests = RequestRows::new(Declarations::new(&config));
+    ClientFrame::describe(&mut requests);
+
+    let signatures = requests.rows.iter().map(|row| {
+        let fields = row.intersections.replace(" & ", ", ...") + &row.properties;
+        RequestSignature {
+            fields: fields.trim_start_matches(", ").to_owned(),
+            answers: row.answers.iter().copied().map(snake_case).collect(),
+        }
+    });
+    let mut types = String::new();
+    for (name, definition) in &requests.all.definitions {
+        let definition = without_comments(definition).replace('\n', "");
+        writeln!(types, "type {name} = {}", definition.replace(", }", " }")).unwrap();
+    }
+    (signatures.collect(), types)
 }
 
 impl<'a> RequestRows<'a> {

@@ -1527,19 +1527,19 @@ export type ServerFrame = { "type": "connect" } & Connect | { "type": "session" 
  */
 device: string, address: string, } | { "type": "invited", room: string, 
 /**
- * The name of the user who has added them, or made them a manager.
+ * The name of the user who has added them, or made them a moderator.
  */
 by: string, 
 /**
- * Whether the user was in the room already, and is one of its managers from now on.
+ * Whether the user was in the room already, and is one of its moderators from now on.
  */
 manager?: boolean, } | { "type": "joined", room: string, } | { "type": "kept", } | { "type": "muted", 
 /**
- * `None` if the user is muted in the whole chat.
+ * Absent if the user is muted in the whole chat.
  */
 room?: string, 
 /**
- * `None` if the user may write again.
+ * Absent if the user may write again.
  */
 until?: Ts, why?: string, } | { "type": "expelled", room: string, 
 /**
@@ -1555,7 +1555,7 @@ room: string,
  */
 write_to: string, } | { "type": "password_replaced", until: Ts, } | { "type": "retention", 
 /**
- * `None` for the whole chat.
+ * Absent for the whole chat.
  */
 room?: string, 
 /**
@@ -1580,16 +1580,16 @@ url?: string, } | { "type": "people", people: Array<PersonInfo>, } | { "type": "
  */
 removed: boolean, 
 /**
- * Whether the chat is open to everybody. If so, the removed user can come back under another name.
+ * Whether the chat is open to everybody. If so, the banned user can come back under another name.
  */
 open: boolean, 
 /**
- * The user's apps (bots or scripts) that can still send messages. The removal revokes only the tokens of apps
+ * The user's apps (bots or scripts) that can still send messages. The ban revokes only the tokens of apps
  * that can also read rooms.
  */
 apps?: Array<string>, 
 /**
- * The nodes that have not confirmed the removal yet. On such a node, the user may still be connected.
+ * The nodes that have not confirmed the ban yet. On such a node, the user may still be connected.
  */
 nodes: Array<UnconfirmedNode>, } | { "type": "access", 
 /**
@@ -1597,7 +1597,7 @@ nodes: Array<UnconfirmedNode>, } | { "type": "access",
  */
 room?: string, access: Access, 
 /**
- * For an open chat: the guests who were online in the last 30 days. For a closed chat: the guests who may stay
+ * For an open chat: the guests who were online in the last 30 days. For an invite-only chat: the guests who may stay
  * signed in. For a room: the people in it.
  */
 keep: Array<PersonInfo>, nodes: Array<UnconfirmedNode>, } | { "type": "audit", entries: Array<AuditEntry>, 
@@ -1626,7 +1626,7 @@ undo_until?: Ts,
  */
 next?: string, } | { "type": "node_state", node: string, 
 /**
- * False while the node lets nobody in, because it lacks the other nodes' decisions.
+ * False while the node lets nobody in, because it lacks the other nodes' account changes.
  */
 serves: boolean, 
 /**
@@ -1634,7 +1634,7 @@ serves: boolean,
  */
 note?: string, 
 /**
- * The linked nodes that lack many of this node's events.
+ * The connected nodes that lack many of this node's events.
  */
 behind: Array<string>, } | { "type": "fitness", state: Fitness, } | { "type": "erased" } & Erased | { "type": "expired", 
 /**
@@ -1650,7 +1650,7 @@ until?: Ts, url?: string, } | { "type": "done", } | { "type": "unread", rooms: A
  */
 since: VersionVector, 
 /**
- * The log that the node writes. While that is the same, the node has lost no event.
+ * The origin that the node writes. While that is the same, the node has lost no event.
  */
 origin?: Origin, next?: string, } | { "type": "unread_changed", 
 /**
@@ -1738,7 +1738,7 @@ state?: ThreadState, } | { "type": "groups", groups: Array<Group>,
  */
 warning?: string, } | { "type": "uncalled", room: string, id: MessageId, words: Array<UncalledWord>, } | { "type": "urgent_messages", messages: Array<UrgentMessage>, next?: string, } | { "type": "unpageable", names: Array<string>, } | { "type": "calendar", ics: string, } | { "type": "reported", stored?: StoredReport, } | { "type": "open_alerts", messages: Array<AlertMessage>, } | { "type": "found", messages: Array<Message>, more: boolean, 
 /**
- * False while the search index lacks a part of the log.
+ * False while the search index lacks some messages.
  */
 indexed: boolean, 
 /**
@@ -1754,7 +1754,7 @@ next?: Ts, } | { "type": "saved_changed", } | { "type": "picture", uid: Uid,
  */
 data?: string, } | { "type": "pins", room: string, messages: Array<Message>, more: boolean, } | { "type": "room_files", room: string, messages: Array<Message>, more: boolean, 
 /**
- * False while the search index lacks a part of the log, so that files may be missing.
+ * False while the search index lacks some messages, so that files may be missing.
  */
 indexed: boolean, } | { "type": "extra_figures", nodes: Array<ExtraFigures>, } | { "type": "receipts", rooms: { [key in string]: VersionVector }, } | { "type": "health" } & Health | { "type": "load_history", node: string, 
 /**
