@@ -24,12 +24,13 @@ frames! {
 
     /// The [first line](../PROTOCOL.md#2-opening) of every connection.
     "connect" Connect(server::Connect),
-    /// The user who is signed in, and the `token` that signs them in again. After an invitation, the client joins the
-    /// `rooms`. `former` is a member's old name, by which others can still mention them for 90 days.
+    /// The user who is signed in, and the `token` that signs them in again. A member's frame has `"guest":false`, and their
+    /// role as `rank`. After an invitation, the client joins the `rooms`. `former` is a member's old name, by which others
+    /// can still mention them for 90 days.
     "session" Session(server::Session),
     /// The state of a room that the session has entered. `created` says that this request has created it, so that a client
-    /// can notice a misspelt name. `users` has 100 of the `total` at most, `read` is the user's read marker, and
-    /// `retention` the days after which messages are deleted.
+    /// can notice a misspelt name. If several users join at once, only one of them gets `created`. `users` has 100 of the
+    /// `total` at most, `read` is the user's read marker, and `retention` the days after which messages are deleted.
     "room" Room(Box<server::Room>),
     /// Confirms a request. If the request has written an event, the frame has the event's `ts`, `origin` and `seq`.
     "ok" Ok(server::Done),
@@ -38,9 +39,9 @@ frames! {
     /// A user's last session has left the room. `reason` is `leave`, `quit`, `lost`, or that of a `disconnect`. Only
     /// `leave` means more than that the user has gone offline.
     "user_leave" UserLeave(server::UserLeft),
-    /// In a room with over 100 users online: those who have `joined` and `left` since the last such frame. With `users`, it
-    /// replaces the list, as in the answer to `who`. A private room of up to 100 members also gets it when its `members`
-    /// change.
+    /// In a room with over 100 users online: those who have `joined` and `left` since the last such frame. `left` has their
+    /// `uid`s. With `users`, it replaces the list, as in the answer to `who`. A private room of up to 100 members also gets
+    /// it when its `members` change.
     "user_list_update" UserListUpdate(server::UserListUpdate),
     /// A user went away or came back.
     "away" Away(server::AwayChanged),
@@ -59,7 +60,7 @@ frames! {
     "rooms" Rooms(server::RoomList),
     /// The room has a new topic.
     "topic" Topic(server::TopicChanged),
-    /// The message [is stored](../PROTOCOL.md#4-messages) on `copies` nodes.
+    /// The message [is stored](../PROTOCOL.md#4-messages) on at least `copies` nodes.
     "sent" Sent(server::Sent),
     /// A message, for every session in the room. Lists of messages have the same fields. `late` marks a message that a node
     /// stored more than 5 s after its `ts`, and behind newer ones.
@@ -77,28 +78,33 @@ frames! {
     "read" Read(server::ReadMoved),
     /// The messages that `search` has found. `"indexed":false` says that a later search may find more.
     "results" Results(server::Results),
-    /// A sign of life. `"stores":false` says that the node cannot write to its disk, and so shows no new messages.
+    /// A sign of life. `"stores":false` says that the node cannot write to its disk, or that the disk is stalled. The node
+    /// then shows no new messages, not even those from other nodes.
     "pong" Pong(server::Pong),
-    /// The nodes, and perhaps their statistics. `nodes` leaves out a node for two minutes after a normal shutdown. Then,
-    /// and at once for a lost node, it has `down_s`. `figures` has the nodes that have answered within a second. Times are
-    /// microseconds unless the name says otherwise, and sizes are bytes.
+    /// The nodes, and perhaps their statistics. `nodes` leaves out a node for two minutes after a normal shutdown. After
+    /// that time, and at once for a lost node, it lists the node until it is forgotten. `down_s` is then the seconds since
+    /// the answering node was last connected to it. A node that listens on all interfaces gives the `address` of the
+    /// interface that leads to the client.
+    ///
+    /// `figures` has the nodes that have answered within a second. Times are microseconds unless the name says otherwise,
+    /// and sizes are bytes. The counters from `merged` to `links_refused` count since the node's start.
     ///
     /// | field of `figures` | says |
     /// |---|---|
     /// | `sessions`, `connections`, `rooms` | open here, with those of bridges; the public rooms |
     /// | `messages_per_s`, `deliveries_per_s` | in the last full second; `messages` and `deliveries` since the start |
-    /// | `commit_us`, `delivery_us` | from a message's arrival to the disk, and to the sockets, in the last two minutes |
+    /// | `commit_us`, `delivery_us` | from a message's arrival to the disk, and to the sockets, in the last one to two minutes. A node with 100 connections or more measures every sixteenth write |
     /// | `store_queue`, `slow_readers` | requests that wait for the database; readers that catch up from it |
-    /// | `memory_bytes`, `cpu_ms` | of the whole process |
+    /// | `memory_bytes`, `cpu_ms` | of the whole process, so all nodes in one process say the same |
     /// | `store_bytes`, `events` | the size of the database; the events in it |
-    /// | `peers` | each other node, with the `lag_events` that it has not confirmed, and `clock_offset_us`, its clock less this one's |
+    /// | `peers` | each other node, with the `lag_events` that it has not confirmed, and `clock_offset_us`, its clock less this one's. `up` and `heard` both say that there is a connection. `queued` counts the frames that wait to be written to it |
     /// | `merged`, `late` | events that were missed and fetched; messages that came after newer ones |
     /// | `refused`, `throttled` | requests that got an error; those that came too fast, and surplus connections |
     /// | `faults`, `commits_failed` | requests that failed by the node's fault; transactions that were not written |
     /// | `replays`, `gaps` | readers that fell behind what is in memory; readers that got `gap` |
-    /// | `links_refused` | connections and frames that the peer port has rejected |
-    /// | `top_rooms` | the 20 rooms with the most messages in the last minute, without direct conversations |
-    /// | `bridges` | the connected bridges, and when the certificate for browsers expires |
+    /// | `links_refused` | connections and frames that the peer port has rejected; `datagrams_refused` is always 0 |
+    /// | `top_rooms` | the 20 rooms with the most messages in the last minute, the busiest first, without direct conversations |
+    /// | `bridges` | the connected bridges, absent if there is none. `certificate_expires` is the `ts` at which the certificate for browsers expires |
     /// | `alarms` | what a person should look at, in words |
     "stats" Stats(Box<crate::stats::Stats>),
     /// The server closes the connection after this frame. `reason` is `quit`, `shutting_down`, `kicked`, `banned`, `flood`,
@@ -161,8 +167,8 @@ frames! {
         /// The conversation in which the user should write from now on.
         write_to: String,
     },
-    /// Tells a user's devices that another device has reset the password as lost. Devices that were signed in before
-    /// the reset can undo it until the given time.
+    /// Tells a user's devices that another device has reset the password as lost. Devices that were signed in before the
+    /// reset can undo it until the given time. The notice comes at once, or with a device's next `session`.
     "password_replaced" PasswordReplaced {
         until: Ts,
     },
@@ -180,7 +186,8 @@ frames! {
     "tickets" Tickets {
         tickets: Vec<TicketInfo>,
     },
-    /// The devices on which the user is signed in, the most recently seen first.
+    /// The devices on which the user is signed in, the most recently seen first. `targets` has the titles of the
+    /// notification devices and addresses that a device has added. A device with an SSH key has the name `SSH SHA256:…`.
     "devices" Devices {
         devices: Vec<DeviceInfo>,
         /// If another device has reset the password as lost, the deadline for undoing the reset from this device.
@@ -282,7 +289,7 @@ frames! {
         note: Option<String>,
         /// The connected nodes that lack many of this node's events.
         behind: Vec<String>,
-        /// The messages that a session may send in a second; 0 without a limit.
+        /// The messages that a session may send in a second; 0 without a limit. A burst has four times as many.
         #[serde(skip_serializing_if = "Option::is_none", default)]
         #[cfg_attr(test, ts(skip))]
         rate: Option<u32>,
@@ -300,7 +307,7 @@ frames! {
         before: Ts,
     },
     /// The user's [single sign-on](../PROTOCOL.md#single-sign-on) expires soon. It comes after `session` and once a day,
-    /// from three days before.
+    /// from three days before. `url` is absent if the bridge has no public address.
     "sign_on_due" SignOnDue {
         /// Absent if an earlier notice no longer holds.
         #[serde(skip_serializing_if = "Option::is_none", default)]
@@ -363,16 +370,18 @@ frames! {
     /// - `levels` has the rooms that differ from their default. `paused_until` is the end of a pause.
     /// - `stored` is false until the first change of `words` or `ignore`, and `quiet` is absent until its first change. A
     ///   client can then send what it has kept so far.
+    /// - Ignored people are kept by their `uid`, and guests also `by_name`.
     /// - `kinds` are the kinds of targets that the node offers.
-    /// - `targets` has no addresses and keys. `problem` is this node's last failure, and `confirmed_at` when the button of
-    ///   a notification was used. Only answers have `this_device`.
+    /// - `targets` has no addresses and keys: `name` is a host, or a shortened mail address. `problem` is this node's last
+    ///   failure, and `confirmed_at` when the button of a notification was used. Only answers have `this_device`.
     "notify" Notify(Box<NotifySettings>),
     /// The team's settings. It follows each change. Before signing in, `rooms` is empty.
     ///
-    /// - `url` is the public address.
-    /// - `welcome` tells an owner to offer the first steps.
+    /// - `name` is absent if the team has none. `url` is the public address, if there is one.
+    /// - `welcome` tells an owner to offer the first steps, until an owner sends `welcomed`.
     /// - `exposed` tells an administrator that the chat is open, and that other machines can reach it.
-    /// - `trial` is present while `chat up` runs an open chat for its own machine only.
+    /// - `trial` is present while `chat up` runs an open chat for its own machine only. It has the `command` that runs
+    ///   `chat` there, and the address of the `node`.
     "team" Team(super::TeamInfo),
     /// The team's invitation. Without one, the frame has no fields.
     "team_invitation" TeamInvitation(super::TeamInvitation),
@@ -468,7 +477,8 @@ frames! {
         warning: Option<String>,
     },
     /// The user's new or edited message has words with `@` that notify nobody: unknown names, apps, banned people, and
-    /// those who cannot read the room. A `word` with a space is a full name.
+    /// those who cannot read the room. Keywords are private, and do not count. A `word` with a space is a full name, which
+    /// mentions only the person whom its first word names. Mark only the mentions that notify somebody.
     "uncalled" Uncalled {
         room: String,
         id: MessageId,
@@ -496,7 +506,7 @@ frames! {
         stored: Option<super::StoredReport>,
     },
     /// Messages with up to 6,000 open alerts. `age_s` and `unchanged_s` are the seconds since a message was sent, and since
-    /// its last edit.
+    /// its last edit. `urgency` is absent for a message that is not urgent, and `resolved` for a deleted message.
     "open_alerts" OpenAlerts { messages: Vec<super::AlertMessage> },
     /// The messages that `find` has found. Show the `notes` above them.
     "found" Found {
@@ -508,7 +518,7 @@ frames! {
         #[serde(skip_serializing_if = "Option::is_none", default)]
         notes: Option<Vec<String>>,
     },
-    /// Answers `preferences`, and follows each change.
+    /// Answers `preferences`, and follows each change. It has `alarms_when_quiet` only if that is true.
     "preferences" Preferences(super::UserPreferences),
     "saved" Saved {
         entries: Vec<SavedMessage>,
@@ -541,13 +551,14 @@ frames! {
     "extra_figures" ExtraFigures { nodes: Vec<crate::extra_figures::ExtraFigures> },
     /// Answers `receipts` without `rooms`.
     "receipts" Receipts { rooms: super::RoomReceipts },
-    /// The alarms, nodes and bridges. `level` is `alarm`, `warning` or `advice`. Two alarms with the same `kind` and
-    /// `subject` are one trouble; `text` and `fix` are for people, and may change.
+    /// The alarms, nodes and bridges. `level` is `alarm`, `warning` or `advice`. Later versions add more kinds of alarms.
+    /// Two alarms with the same `kind` and `subject` are one trouble; `text` and `fix` are for people, and may change.
     ///
     /// `state` is `up`, `stopped` (shut down less than two minutes ago), `awaited` (no time to connect yet) or `down`. A
     /// node's `backlog` counts the `events`, `facts`, `personal` changes and `files` that it has yet to fetch, and as
     /// `unavailable_events` and `unavailable_files` those that no node in its reach has. It has all that the others had
-    /// announced `lag_ms` ago. `is_stuck` says that nothing of the backlog has arrived for minutes.
+    /// announced `lag_ms` ago. `lag_ms` is `null` until the node has caught up. `is_stuck` says that nothing of the backlog
+    /// has arrived for minutes.
     "health" Health(Box<crate::health::Health>),
     /// Answers `load_history`: a sample for each second, the oldest first. It has none if the node is down.
     "load_history" LoadHistory {

@@ -32,12 +32,13 @@ requests! {
     // The session
 
     /// [Signs in](../PROTOCOL.md#sign-in) by `name`, by `name` and `password`, by `token`, or by `ticket`. An invitation's
-    /// ticket also needs `name` and `password`, and a ticket for a new password needs `password`. A second `user_join` in a
-    /// session gets `bad_frame`.
+    /// ticket also needs `name` and `password`, and a ticket for a new password needs `password`. That password must differ
+    /// from the present one. A second `user_join` in a session gets `bad_frame`.
     ///
     /// - `device` describes the client for the user's list of devices.
     /// - `brief` is for a script that sends something and leaves. The user appears in no list of users, and does not
-    ///   reserve the name. If somebody else takes the name meanwhile, further messages get `name_taken`.
+    ///   reserve the name. So several brief sessions may use one name at once, each with its own `uid`. If somebody else
+    ///   takes the name meanwhile, further messages get `name_taken`.
     /// - `no_token` says that the client keeps no token. After the session, the guest's name is free at once for the next
     ///   such client at the same IP address.
     /// - `admin` is the node's administrator token, and gives `"role":"admin"`.
@@ -64,14 +65,15 @@ requests! {
     /// [stored only once](../PROTOCOL.md#4-messages). `after` is the newest `ts` that the client has seen in the room.
     ///
     /// `reply_to` makes the message a reply. The node accepts the id of a message that it does not have, because another
-    /// node may have it.
+    /// node may have it. A value that cannot be an id gets `no_such_message`.
     "send" Send { room: RoomRef, text: Text, nonce: Option<Nonce>, reply_to: Option<MessageId>, after: Option<Ts> }
         -> Sent => AppSends, NoShell, Plain, Write, Joined(room), Forward;
-    /// Replaces the text of the user's own message. A deleted message gets `no_such_message`.
+    /// Replaces the text of the user's own message. Another person's message gets `forbidden`, and a deleted message gets
+    /// `no_such_message`.
     "edit" Edit { room: RoomRef, id: MessageId, text: Text, nonce: Option<Nonce>, after: Option<Ts> }
         -> Ok => AppSends, NoShell, Plain, Write, Joined(room), Forward;
     /// Deletes a message for good. Besides the author, administrators may do that in public rooms, and moderators in their
-    /// private rooms.
+    /// private rooms. Others get `forbidden`.
     "delete" Delete { room: RoomRef, id: MessageId, nonce: Option<Nonce>, after: Option<Ts> }
         -> Ok => AppSends, NoShell, Plain, Write, Joined(room), Forward;
     /// Adds a reaction to a message; with `on` false, removes it. The reaction 📌 pins the message.
@@ -86,8 +88,9 @@ requests! {
     /// Reads a page of a room's messages, the oldest first. It is the newest page, unless the request has one of these
     /// fields:
     ///
-    /// - `before` or `after`, a `ts` that the page leaves out. A page never ends between two messages of the same `ts`.
-    /// - `id`, the message with which the page ends.
+    /// - `before` or `after`, a `ts` that the page leaves out. For older messages, send the `ts` of the page's first
+    ///   message as `before`. A page never ends between two messages of the same `ts`.
+    /// - `id`, the message with which the page ends. If it is not in the room, the answer is `no_such_message`.
     /// - `since`, for [the events that the client has missed](../PROTOCOL.md#resume-after-a-lost-connection).
     "history" History { room: RoomRef, range: HistoryRange as Inline, limit: Option<usize> }
         -> History => AppReads, NoShell, Plain, Other, Joined(room), Forward;
@@ -107,7 +110,7 @@ requests! {
     /// Finds the room of a message, and its link: the web app's address with `#message=` and the percent-encoded `id`. A
     /// message that the user may not read gets `no_such_message`.
     "locate" Locate { id: MessageId } -> Located => AppReads, NoShell, Plain, Other, NoRoom, Forward;
-    /// Reads one message of any room that the user may read, for the preview of its link.
+    /// Reads one message of any room that the user may read, for the preview of its link. It fails as `locate` does.
     "linked_message" LinkedMessage { id: MessageId } -> LinkedMessage => AppReads, NoShell, Plain, Other, NoRoom, Forward;
     /// Finds a message by its `ts`, also by that of its `sent` if it has moved since. With `deleted`, it finds a deleted
     /// message too. An app that only sends finds only its own.
@@ -120,9 +123,10 @@ requests! {
     /// Finds those of up to 200 users who can write in the room. It leaves out guests, apps and banned people.
     "find_writers" FindWriters { room: RoomRef, users: Vec<UserRef> }
         -> Writers => AppReads, NoShell, Plain, Other, Names(room), Forward;
-    /// Waits until this node has the events of every other node, and each of them has this node's. After about five
-    /// seconds, it fails with `unavailable`, and names the missing nodes. It is `forbidden` if a node was forgotten after
-    /// the message `id` was sent.
+    /// Waits until this node has the events of every node that is not forgotten, and each of them has this node's. That
+    /// takes up to two seconds. After about five seconds, it fails with `unavailable`, and names the missing nodes. It is
+    /// `forbidden` if a node was forgotten after the message `id` was sent. `chat ask --resume` uses it to learn that no
+    /// other run has used an approval.
     "sync_nodes" SyncNodes { id: MessageId } -> Done => AppReads, NoShell, Plain, Other, NoRoom, Forward;
     /// Reads the messages for an [offline copy](../PROTOCOL.md#offline-copy) of up to 200 rooms; with `have` and `since`,
     /// only their changes. With `threads`, replies have limits of their own.
@@ -131,21 +135,23 @@ requests! {
         threads: Option<bool>
     } -> OfflineCopy, paged by after => Person, NoShell, Plain, Other, NoRoom, Forward;
     /// [Searches](../PROTOCOL.md#search) for whole words in `room`, or else in the session's rooms and the user's direct
-    /// conversations. The newest messages come first, 20 by default. Prefer `find`, which searches further.
+    /// conversations. The newest messages come first, 20 by default. Prefer `find`, which searches further. A `room` is
+    /// rejected where `history` would reject it.
     "search" Search { query: String, room: Option<RoomRef>, before: Option<Ts>, limit: Option<usize> }
         -> Results, paged by before => Person, NoShell, Plain, Other, NoRoom, Forward;
-    /// [Searches](../PROTOCOL.md#search) `room`, or else all that the user may read, the newest messages first. Unlike
-    /// `search`, it also understands the following:
+    /// [Searches](../PROTOCOL.md#search) `room`, or else all that the user may read, the newest messages first. The session
+    /// need not be in a room that it names. Unlike `search`, it also understands the following:
     ///
     /// - A word of three letters or more finds its longer forms, unless it is in quotes; a Korean word from two syllables
     ///   on. A word that ends in a digit is exact, unless it has seven or more hexadecimal digits, like a commit hash.
-    /// - `from:` takes `me`, a full name, or the beginning of a name that only one person has.
+    /// - `from:` also takes `me`, and a full name. A name that nobody has stands for the only person whose name begins so.
     /// - `has:link` and `has:file` find messages with those, and `on:2026-11-01` the messages of that day in UTC.
     /// - With `exclude`, a minus leaves out the word, phrase, `from:`, `in:` or `has:` behind it. A minus within quotes
     ///   must be in the text.
     "find" Find { query: String, room: Option<RoomRef>, before: Option<Ts>, limit: Option<u32>, exclude: Option<bool> }
         -> Found, paged by before => AppReads, NoShell, Plain, Other, NoRoom, Forward;
-    /// Lists the messages of a room that have files, the newest first, 50 at a time. It uses the search index.
+    /// Lists the messages of a room that have files, the newest first, 50 at a time. It uses the search index, so it fails
+    /// with `unavailable` when `search` does.
     "room_files" RoomFiles { room: RoomRef, before: Option<Ts> }
         -> RoomFiles, paged by before => Person, NoShell, Plain, Other, Joined(room), Forward;
 
@@ -177,8 +183,9 @@ requests! {
         -> RoomsPage, paged by after => Person, NoShell, Plain, Other, NoRoom, Forward;
     /// Lists the rooms as `list_rooms` does, but faster, because it counts fewer unread messages:
     ///
-    /// - With the `counts` `none`, the fields `unread`, `own` and `visited` mean nothing. The user gets `rooms_changed` the
-    ///   next time that a room comes or goes.
+    /// - With the `counts` `none`, the fields `unread`, `own` and `visited` mean nothing. A user who has [turned on the
+    ///   notices](../PROTOCOL.md#membership) then gets `rooms_changed` once, within seconds of the next time that a room
+    ///   comes or goes.
     /// - With `own`, it counts only in conversations, and in rooms that are private, `own`, `joined` or `visited`.
     ///
     /// With `bounded`, a [large chat](../PROTOCOL.md#large-chats) lists the user's rooms and conversations, renamed rooms,
@@ -191,11 +198,13 @@ requests! {
     "archived_rooms" ArchivedRooms { after: Option<String> }
         -> RoomsPage, paged by after => Person, Shell, Plain, Other, NoRoom, Forward;
     /// Lists the members of a room, online or not. In a public room it leaves out guests, whom `who` lists while they are
-    /// online. With `bounded`, a public room of over 500 members lists 100 and the external ones.
+    /// online. With `bounded`, a public room of over 500 members lists 100 and the external ones. A private room's list is
+    /// always complete.
     "room_members" RoomMembers { room: RoomRef, after: Option<String>, bounded: Option<bool> }
         -> RoomMembers, paged by after => AppReads, NoShell, Plain, Other, Joined(room), Forward;
     /// Makes somebody a [member of the room](../PROTOCOL.md#membership); without `user`, the sender. A guest can add only
-    /// guests, and only moderators add to a private room.
+    /// guests to a public room, so that a stranger cannot fill a member's list of rooms. Only moderators add to a private
+    /// room.
     "add_member" AddMember { room: RoomRef, user: Option<UserRef> }
         -> Done => Person, NoShell, Plain, Other, Joined(room), Forward;
     /// Adds a user to a private room, or with `manager` makes them a moderator; with `on` false, removes them. It is for
@@ -204,14 +213,14 @@ requests! {
     "member" Member { room: RoomRef, user: UserRef, on: bool as OrTrue, manager: bool as OrDefault }
         -> Ok => Person, NoShell, Plain, revokes_if(!on), Names(room), Forward;
     /// Finds or begins the conversation of the user with exactly these people. With one of them, that is the direct
-    /// conversation.
+    /// conversation. A guest can begin a conversation of three or more only with other guests.
     ///
     /// With more, it is a private room, which the client joins and shows by its `people`; the others get `joined`. It has
     /// no moderators, and takes no further people and no apps. `leave` closes it while it has no unread message.
     "conversation" Conversation { users: Vec<UserRef> } -> Conversation => Person, NoShell, Plain, Other, NoRoom, Forward;
     /// With `room` and `"access":"closed"`, an administrator makes a public room private. Without `access`, it only asks
     /// who is in the room. The people in `keep` continue in `&ops` with all messages, and `ops` keeps meaning that room for
-    /// them. For others the room is gone, and its name stays taken.
+    /// them, so that their scripts work. For others the room is gone, and its name stays taken.
     "access" CloseRoom { room: RoomRef, close: bool as ClosedAccess, keep: Vec<UserRef> as OrDefault } if has("room")
         -> Access => Person, Shell, Plain, revokes_if(*close), Names(room), Forward;
     /// [Renames a room](../PROTOCOL.md#renamed-and-archived-rooms): a public one for an administrator, a private one for
@@ -222,14 +231,18 @@ requests! {
     /// it back. If apps or outgoing webhooks use the room, the request only names them, unless it has `confirm`.
     "archive_room" ArchiveRoom { room: RoomRef, on: Option<bool>, confirm: Option<bool> }
         -> RoomArchived => Internal, Shell, Plain, Other, Names(room), Forward;
-    /// Removes a room that was created by mistake. It is `forbidden` while the room has another user, or a message that is
-    /// not deleted. A `join` creates the room again, and so does a message from the other side of a network partition.
+    /// Removes a room that was created by mistake, and takes the session out of it. It is `forbidden` while another user is
+    /// in the room, or while the room has a message that is not deleted. A direct conversation gets `bad_room`.
+    ///
+    /// A `join` creates the room again, without its topic. A message from the other side of a network partition also brings
+    /// it back.
     ///
     /// A room that never had a message or a topic is removed by itself, when nobody has been in it for an hour.
     "remove_room" RemoveRoom { room: RoomRef } -> Ok => Internal, NoShell, Plain, Other, Names(room), Forward;
     /// Sets after how many days messages are deleted; 0 removes the limit. Without `days`, it only asks. Administrators set
-    /// it for a public `room`, moderators for a private one, and owners without `room` for the whole chat. The shorter
-    /// limit applies.
+    /// it for a public `room`, moderators for a private one, and owners without `room` for the whole chat. In a room, the
+    /// shorter of the two limits applies. An expired message is missing from later pages, and requests about it get
+    /// `no_such_message`.
     ///
     /// With `now`, which only a shell may set, deleting begins without the usual hour's delay.
     "retention" Retention { room: Option<RoomRef>, days: Option<u32>, now: bool as OrDefault }
@@ -261,7 +274,7 @@ requests! {
     /// mentions. `only_public` leaves out private rooms and conversations.
     ///
     /// While `count` is greater than the entries so far, ask again with their number as `skip`. From the third page on, the
-    /// node may continue a list that is 10 seconds old.
+    /// node may continue a list that is up to 10 seconds old, and so miss what was sent or read meanwhile.
     "unread_messages" UnreadMessages { room: Option<RoomRef>, only_public: Option<bool>, skip: Option<u32> }
         -> UnreadMessages => Person, NoShell, Plain, Other, NoRoom, Forward;
     /// Lists the mentions of the user in all rooms, read or not, the newest first. It leaves out conversations, and a page
@@ -274,15 +287,16 @@ requests! {
         -> Done => Person, NoShell, Plain, Other, Joined(room), Forward;
     /// Marks everything as read, in one room or in all.
     "mark_read" MarkRead { room: Option<RoomRef> } -> Done => Person, NoShell, Plain, Other, NoRoom, Forward;
-    /// Moves the read marker to this message, so that the later ones stay unread. A client that hides replies sends it with
-    /// `folded` in place of `read`: replies in followed threads then stay unread there, though not in the room.
+    /// Moves the read marker to this message, so that the later ones stay unread, also after `mark_unread`. A client that
+    /// hides replies sends it with `folded` in place of `read` whenever the marker may pass replies. Replies in followed
+    /// threads then stay unread there, though not in the room.
     "read_up_to" ReadUpTo { room: RoomRef, id: MessageId, folded: Option<bool> }
         -> Done => Person, NoShell, Plain, Other, Joined(room), Forward;
     /// Marks this message alone as read, for a user who has jumped to it.
     "read_message" ReadMessage { id: MessageId } -> Done => Person, NoShell, Plain, Other, NoRoom, Forward;
     /// Saves what a client has received, if it keeps no positions itself. Without `rooms`, it asks for that. `client` is
-    /// any name, and `rooms` has 16 KiB at most. The nodes keep this in memory, for eight clients of each member. It marks
-    /// nothing as read.
+    /// any name, and `rooms` replaces what was saved under that name. `rooms` has 16 KiB at most. The nodes keep this in
+    /// memory, for eight clients of each member. It marks nothing as read.
     "receipts" Receipts { client: String, rooms: Option<RoomReceipts> }
         -> Receipts | Done => Person, NoShell, Plain, Other, NoRoom, Forward;
 
@@ -319,9 +333,10 @@ requests! {
     /// - `level` is for `room`. The default is `mentions`, and `all` in a conversation.
     /// - `pause` is the minutes of "do not disturb"; 0 ends it.
     /// - `quiet` is the daily quiet hours, such as `22:00-07:00`, or `""` for none. `zone` is their IANA time zone.
-    /// - `words` and `ignore` are the keywords and the ignored people.
+    /// - `words` and `ignore` are the keywords and the ignored people. A guest's client keeps both lists itself, and sends
+    ///   them with each `unread` and `mentions`.
     ///
-    /// Only members on a secure connection can set the last four fields.
+    /// Only members on a secure connection can set `quiet`, `zone`, `words` and `ignore`.
     #[derive(Default)]
     "notify" Notify {
         words: Option<Vec<String>>, ignore: Option<Vec<UserRef>>, room: Option<RoomRef>, level: Option<NotifyLevel>,
@@ -334,10 +349,12 @@ requests! {
     ///   `notify` as `applicationServerKey`. `page` is the base of links, by default the public address.
     /// - `ntfy` takes the topic's `url`, and perhaps a `token`.
     /// - `mail` takes `to`, and is `unconfirmed` until the mailed `code` has come back. Adding it again mails the code
-    ///   again.
+    ///   again. If the code cannot be mailed, the answer is `unavailable`.
     /// - `text` says which notifications show room, author and text: `all` (the default for `web`), those of `open` rooms
     ///   (the default for the others), or `none`. With `only_urgent`, the target gets only pages.
-    /// - `test` sends a test at once, without `id` to all targets. The answer has the results in `tests`.
+    /// - `test` sends a test at once, without `id` to all targets. A test is sent as a page is. The answer has the results
+    ///   in `tests`, each with the target's `id`, `ok`, and the service's `answer`. If a result has `has_button`, the
+    ///   test's [button](../PROTOCOL.md#the-acknowledge-button) sets the target's `confirmed_at`, at most once a day.
     ///
     /// The same address keeps its id. A kind that the node does not offer and an address that is not allowed are
     /// `forbidden`. A target is removed when another device signs out the device that added it; a device that signs itself
@@ -367,7 +384,8 @@ requests! {
     /// group that `rotates` are on call now.
     "groups" Groups {} -> Groups => AppReads, Shell, Plain, Other, NoRoom, Forward;
     /// Replaces a group's members, for an administrator. Without any, the group is gone. Its name is like a user's, and
-    /// must be free. A group has 50 members at most, and a chat 100 groups.
+    /// must be free. Somebody who takes that name later is not paged by the group. A group has 50 members at most, and a
+    /// chat 100 groups.
     ///
     /// It leaves out banned people, and fails if all are banned. It is `forbidden` for a group that rotates.
     "set_group" SetGroup { name: String, users: Vec<UserRef> } -> Groups => Person, Shell, Plain, Other, NoRoom, Forward;
@@ -376,8 +394,8 @@ requests! {
     "uncalled" Uncalled { id: MessageId } -> Uncalled => AppSends, NoShell, Plain, Other, NoRoom, Forward;
     /// Turns the user's own message into a [page](../PROTOCOL.md#urgent-messages). It is `forbidden` for a guest, for a
     /// message that names nobody or more than 50 people, for a person's eleventh or an app's 2,001st page in an hour, and
-    /// for an app's 301st open one. With `continued`, the page replaces an unanswered one, and waits for each phone's next
-    /// round.
+    /// for an app's 301st open one. The message itself stays in each case. With `continued`, the page replaces an
+    /// unanswered one, and waits for each phone's next round.
     ///
     /// Repeating it changes nothing, except that an app's repeat causes the
     /// [reminder of a forgotten alert](PAGES.md#pages).
@@ -390,18 +408,23 @@ requests! {
     /// escalation.
     "unreached" Unreached { id: MessageId } -> Unpageable => AppSends, NoShell, Plain, Other, NoRoom, Forward;
     /// Lists the unresolved pages, and those that were resolved in the last day. The first answer has the 100 most
-    /// important ones, or up to 300 that wait for the user. It has `next` if it leaves out an unresolved page.
+    /// important ones, or up to 300 that wait for the user. Those that wait for the user are the most important, then the
+    /// other waiting ones, the acknowledged, and the resolved. An answer lists the oldest page first. It has `next` if it
+    /// leaves out an unresolved page, and so does the answer to `acknowledge`.
     ///
     /// With `after`, the answers go through all unresolved pages, also those of the first answer, so merge them by `id`.
     /// With `resolved` in each request, no resolved page is left out either.
     #[derive(Default)]
     "urgent_messages" UrgentMessages { after: Option<String>, resolved: Option<bool> }
         -> UrgentMessages, paged by after => Person, NoShell, Plain, Other, NoRoom, Forward;
-    /// Acknowledges a page; without `id`, all that wait for the user. If it fails with `unavailable` because the disk is
-    /// full, the repeats still stop, and the node stores it later.
+    /// Acknowledges a page. Without `id`, it acknowledges all that wait for the user, so send the `id` of the page that you
+    /// have shown. If it fails with `unavailable` because the disk is full, the repeats still stop, and the node stores it
+    /// later.
     ///
     /// Send the page's `deferred_at` as the user saw it, or 0 if it had none. The request is then `forbidden` after a later
-    /// snooze or handover, so an acknowledgement that has waited in an outbox cannot silence the page for good.
+    /// snooze or handover, so an acknowledgement that has waited in an outbox cannot silence the page for good. Without
+    /// `deferred_at`, the request answers the page as the node knows it. A plain ✅ answers all snoozes and handovers before
+    /// its time.
     "acknowledge" Acknowledge { id: Option<MessageId>, deferred_at: Option<Ts> }
         -> UrgentMessages => Person, NoShell, Plain, Page, NoRoom, Forward;
     /// [Snoozes a page](../PROTOCOL.md#snoozing-handing-over-and-a-pages-timeline) until a time such as `30m` or `08:00`,
@@ -420,8 +443,9 @@ requests! {
     "unpageable" Unpageable { room: RoomRef, names: Vec<String> }
         -> Unpageable => AppSends, NoShell, Plain, Other, Joined(room), Forward;
     /// Carries a monitor's report of up to 40,000 alerts. A bridge sends it for an app's webhook; it is `forbidden` for
-    /// people. `src/protocol/paging/report.rs` has the report's fields. Give it the `time` of the app's `session` frame, so
-    /// that a repeated request does not undo a later report.
+    /// people. `src/protocol/paging/report.rs` has the report's fields. Its `group`, its `url` and each alert's `key` are
+    /// hashes of 10 hexadecimal digits. Give the report the `time` of the app's `session` frame, so that a repeated request
+    /// does not undo a later report.
     ///
     /// The report is JSON text of `length` bytes, 32 MiB at most, and `json` is the part from the byte `offset` on. The
     /// node applies it when the last part has come. After `unavailable`, begin again at offset 0, at any node.
@@ -431,11 +455,16 @@ requests! {
     /// request, `record_alerts` and `end_alerts`; the next release will not have them.
     "open_alerts" OpenAlerts { room: RoomRef, group: AlertKey }
         -> OpenAlerts => AppSends, NoShell, Plain, Other, Joined(room), Forward;
-    /// Records that the app's message with this nonce shows these alerts; with `on` false, that they have ended.
+    /// Records that the app's message with this nonce shows these alerts, 500 at most. With `on` false, it records that
+    /// they have ended, which is final for that message. `message` has 24 hexadecimal digits. `group` and `labels` are
+    /// hashes of 10 such digits, and `sender` is a hash of 16 bits.
     "record_alerts" RecordAlerts { room: RoomRef, group: AlertKey, message: Nonce, alerts: Vec<Firing>, on: bool }
         -> Done => AppSends, NoShell, Plain, Other, Joined(room), Forward;
     /// Gives such a message its last text by an edit with this `nonce`, resolves it, and ends its alerts. `continued` says
-    /// that they go on in another message. If `replace` applies to the present text, its result is used in place of `text`.
+    /// that they go on in another message; otherwise the paged phones get a quiet notification. With `replace`, a message
+    /// that contains `old` keeps its text, and only that part changes to `new`.
+    ///
+    /// This request and `record_alerts` count towards the app's rate limit, unless they end open alerts.
     "end_alerts" EndAlerts {
         room: RoomRef, group: AlertKey, message: Nonce, text: String, nonce: Nonce, continued: bool,
         replace: Option<Replacement>
@@ -447,11 +476,12 @@ requests! {
 
     /// With `"undo":true`, it restores the previous password after the notice `password_replaced`. The device that had
     /// replaced the password is signed out, with all that have signed in since. For the next seven days, no device can
-    /// replace the password without `old`.
+    /// replace the password without `old`. Nobody can undo a password that was chosen with `old`, or by a ticket.
     "password" UndoPassword { undo: bool } if is_true("undo") -> Ok => Person, NoShell, Plain, Revocation, NoRoom, Forward;
     /// Sets the user's password, which makes a guest a member. The answer has a new token, and all other devices are signed
-    /// out. `old` is the present password, and the new one must differ from it. `bad_password` says which rule a password
-    /// breaks. For five minutes, a client may repeat the request that has set the password.
+    /// out as by `sign_out`. `old` is the present password, and the new one must differ from it. `bad_password` says which
+    /// rule a password breaks. For five minutes, a client may repeat the request that has set the password. Any device may
+    /// repeat a change with the same `old`, but only the same device may repeat a request without `old`.
     ///
     /// A device that has been signed in for a day may leave out `old`, if the password is lost or the account was created
     /// by single sign-on. The other devices then stay signed in and get `password_replaced`. For seven days, none of them
@@ -468,7 +498,7 @@ requests! {
     "profile" Profile { full_name: Option<String>, status: Option<String>, status_until: Option<Ts> }
         -> Directory => Person, NoShell, Plain, Other, NoRoom, Forward;
     /// Sets a member's profile picture, a JPEG of 8 KiB at most in base64; without `data`, removes it. Clients crop it to a
-    /// square of 96 pixels.
+    /// square, and scale it to 96 pixels.
     "set_picture" SetPicture { data: Option<String> } -> Directory => Person, NoShell, Plain, Other, NoRoom, Forward;
     /// Lists the devices on which the user is signed in.
     "devices" Devices {} -> Devices => Person, NoShell, Plain, Account, NoRoom, Forward;
@@ -481,14 +511,16 @@ requests! {
         -> Ok => Person, NoShell, Plain, Revocation, NoRoom, Forward;
     /// Links the account to the guest whose token this is, as when the guest `alice-2` has signed in as `alice`. Ask the
     /// user first, because the account can then read the guest's direct conversations. The token of a member or an app is
-    /// `forbidden`.
+    /// `forbidden`, and an invalid token gets `bad_token`. The client stays signed in in each case.
     ///
     /// - Alice's conversation `@bob` also shows the one that the guest had with bob. The guest's messages have alice's
-    ///   `uid` there, but she cannot edit or delete them. Her sessions get `joined` for each such conversation.
+    ///   `uid` there, but she cannot edit or delete them. Her sessions get `joined` for each such conversation. A client
+    ///   that has loaded `@bob` already sees the older messages when it loads it again.
     /// - Alice gets the messages to the guest, and their senders get `successor`.
     /// - The guest's name stays reserved for 90 days.
-    /// - Signing in with the guest's token again, except for a brief session, undoes the link. So a copied token takes
-    ///   nothing away from the guest.
+    /// - Signing in with the guest's token again, except for a brief session, undoes the link. The guest then has all
+    ///   messages that were sent to them meanwhile. While anybody is signed in as the guest, and once the guest has a
+    ///   password, the guest is a user like any other. So a copied token takes nothing away from the guest.
     "former_user" FormerUser { token: SessionToken } -> Ok => Person, NoShell, Plain, Account, NoRoom, Forward;
     /// Lists the user's credentials other than devices. `kind` is `password`, `second_factor`, `sign_on`, `invitation`,
     /// `code`, `app`, `target` or `calendar`; show `text` for any kind.
@@ -504,13 +536,14 @@ requests! {
     /// - `off` needs a `code`.
     ///
     /// An action needs a secure connection. A wrong code or password gets `bad_password`, except that a wrong code for `on`
-    /// gets `bad_token`.
+    /// gets `bad_token`. Too many wrong tries get `rate_limited`.
     #[derive(Default)]
     "second_factor" SecondFactor {
         action: Option<FactorAction>, setup: Option<String>, code: Option<Hidden>, password: Option<Hidden>
     } -> SecondFactor => Person, NoShell, secret_if(action.is_some()), Other, NoRoom, Forward;
     /// With `ticket`, it asks what that ticket is for, and does not use it up. The answer lacks `id`, `ticket` and `url`.
-    /// The owner's link of a new chat is `"for":"owner"`, and is used like an invitation.
+    /// The owner's link of a new chat is `"for":"owner"`, and is used like an invitation. Whoever uses it becomes the
+    /// owner. Only a shell on a node's machine creates such a link.
     "ticket" TicketLookup { ticket: TicketCode } if has("ticket")
         -> Ticket => Anybody, NoShell, Plain, Account, NoRoom, Forward;
     /// Creates a [ticket](../PROTOCOL.md#sign-in): a sign-in code for another device (10 minutes, one use), an invitation,
@@ -528,7 +561,8 @@ requests! {
     // People and the team
 
     /// Lists the people of the chat: all members, the guests who are online, the last 500 guests who can come back, and as
-    /// guests the active imported people whom nobody has claimed.
+    /// guests the active imported people whom nobody has claimed. External members who have lost access stay listed, with
+    /// `"presence":"removed"`.
     ///
     /// With `bounded`, a [large chat](../PROTOCOL.md#large-chats) lists only the user and the external members. `prefix`
     /// finds the first 50 people with a word that begins so in their name or full name, whatever its case and accents.
@@ -542,7 +576,7 @@ requests! {
     /// Asks for somebody's profile picture. Keep it until the person's `picture` in the directory changes.
     "picture" Picture { user: UserRef } -> Picture => Person, NoShell, Plain, Other, NoRoom, Forward;
     /// Lists all members and apps, and the guests of the last 30 days, for an administrator. `script` marks a guest who
-    /// only sends by a mere name.
+    /// only sends by a mere name. `muted` is the time until which somebody can write nothing.
     "people" People {} -> People => Person, Shell, Plain, Account, NoRoom, Forward;
     /// Lists the people as `people` does, but in pages. With `guests`, lists those that `access` lists.
     "list_people" ListPeople { after: Option<String>, guests: Option<bool> }
@@ -559,8 +593,8 @@ requests! {
     "team_invitation" TeamInvitation { action: Option<InvitationAction> }
         -> TeamInvitation => Person, Shell, Secret, Other, NoRoom, Forward;
     /// Opens the chat to everybody, or makes it invite-only, for an owner. The guests who are not in `keep` then get
-    /// `disconnect` with the reason `kicked`. Without `access`, it only asks who would be kept. The answer to a change is
-    /// `ok` if its list does not fit into a line.
+    /// `disconnect` with the reason `kicked`. Making the chat invite-only also revokes the earlier invitations. Without
+    /// `access`, it only asks who would be kept. The answer to a change is `ok` if its list does not fit into a line.
     "access" Access { access: Option<accounts::Access>, keep: Vec<UserRef> as OrDefault }
         -> Access | Ok => Person, Shell, Plain, revokes_if(*access == Some(accounts::Access::Closed)), NoRoom, Forward;
     /// Tells an administrator how many people have a second factor, and the first 200 `names` of those without. An owner
@@ -585,7 +619,8 @@ requests! {
     "rank" Rank { user: UserRef, rank: fact::Rank as MemberRank }
         -> Ok | Ticket => Internal, Shell, Plain, revokes_if(*rank == fact::Rank::Member), NoRoom, Forward;
     /// Lets a user read but not write, in `room` or in the whole chat; 0 `minutes` unmute them. It is for administrators,
-    /// and for moderators in their private rooms. The user's writes get `forbidden` with `retry_after_ms`.
+    /// and for moderators in their private rooms. The user's writes get `forbidden` with `retry_after_ms`. A user who is
+    /// muted in the whole chat cannot create a room either.
     "mute" Mute { user: UserRef, minutes: u32, room: Option<RoomRef>, why: String as Reason }
         -> Ok => Internal, Shell, Plain, revokes_if(*minutes > 0), NoRoom, Forward;
     /// Bans a user, for an administrator; with `on` false, lifts the ban. The user's sessions get `disconnect` with the
@@ -611,7 +646,8 @@ requests! {
         -> AuditLog, paged by before => Internal, Shell, Plain, Other, NoRoom, Forward;
     /// Reads a table of the [administration](../PROTOCOL.md#administration), with `limit` rows: 100 by default, and 2,000
     /// at most. Each word of `filter` has to occur in the row. `key:value` matches a whole word in one column, or uses one
-    /// of the table's `filters`. Dates and times are in `zone`, or else in UTC.
+    /// of the table's `filters`. Dates and times are in `zone`, or else in UTC. A time of day such as `11:32` matches the
+    /// times too. The audit log's filter `person:` also takes a full name.
     ///
     /// Two lists are for all members, and for apps that read:
     ///
@@ -647,8 +683,8 @@ requests! {
     /// again.
     ///
     /// An event's `kind` is `message`, `edit`, `deletion`, `reaction_added` or `reaction_removed`. Its `id` is the same
-    /// each time, and its `message` is in the present state. A reaction is left out if it has changed nothing, or was
-    /// withdrawn before it is read.
+    /// each time, and its `message` is in the present state. For a reply, `thread` is the `ts` of its thread's first
+    /// message. A reaction is left out if it has changed nothing, or was withdrawn before it is read.
     "app_events" AppEvents { after: Option<Ts>, since: Option<VersionVector>, done: Option<VersionVector> }
         -> AppEvents => AppReads, NoShell, Plain, Other, NoRoom, Forward;
     /// Chooses one of an app's connections to get the events. Give each `connection` a unique id. Ask with `waiting` until
@@ -656,8 +692,8 @@ requests! {
     /// every two seconds, because the nodes forget a connection after ten. Send `closed` to pass the turn on, and stop if
     /// the answer is `closed`.
     ///
-    /// `done` is as in `app_events`. `deliveries` reports up to 200 events beyond `done`, and the next connection finds
-    /// these reports in each event.
+    /// `done` is as in `app_events`. `deliveries` reports up to 200 events beyond `done`, by their `position`. The next
+    /// connection finds these reports in each event's `deliveries`.
     "app_turn" AppTurn { connection: Nonce, state: TurnState, done: VersionVector, deliveries: Vec<AppDelivery> }
         -> AppTurn => AppReads, NoShell, Plain, Other, NoRoom, Forward;
     /// Lists the people with whom an app has direct conversations. If the answer has `next`, send it as `after`.
