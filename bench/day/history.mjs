@@ -50,9 +50,11 @@ export async function histories(size, versions, cache) {
   const all = [];
   for (const { programs, is_previous } of versions) {
     const data = join(folder, is_previous ? "previous" : "current");
-    if (!existsSync(data)) copy_data(join(folder, "log"), data);
+    const is_new = !existsSync(data);
+    if (is_new) copy_data(join(folder, "log"), data);
     await with_servers(programs, async (servers) => {
       const node = await servers.start_node("n1", { data });
+      if (is_new) await renew_read_markers(node, team, record.accounts);
       await wait_until_indexed(node, record.accounts);
       await node.stop();
     });
@@ -114,6 +116,26 @@ function make_log(team, size, programs, data) {
     await node.stop();
     return accounts;
   });
+}
+
+/**
+ * The written markers have a row for each reboot. A node merges the old rows when a marker is sent, so in life they do not
+ * pile up for years. Without this, the measured day would pay for that at once.
+ *
+ * @param {import("./servers.mjs").Node} node
+ * @param {Team} team
+ * @param {Record<string, Account>} accounts
+ */
+async function renew_read_markers(node, team, accounts) {
+  for (const { name, rooms } of team.people) {
+    const sign_in = () => open_script(node.address, { token: accounts[name].token });
+    const script = await until("the node lets people in", sign_in, 60_000);
+    for (const room of rooms.filter((room) => room !== ALERT_ROOM)) {
+      const { since } = await script.ask({ type: "join", room, limit: 0 });
+      await script.ask({ type: "read", room, since });
+    }
+    script.close();
+  }
 }
 
 async function wait_until_indexed(node, accounts) {
