@@ -68,7 +68,7 @@ test("every open view follows an edit, a deletion and lost access", async ({ bro
   const author = await team.sign_in("ivo");
   await room_link(author, "leads").click();
   const page = await team.sign_in("maya");
-  const seen = complaints(page);
+  const seen = complaints(page, { removes_files: true });
 
   /** Lets ivo write a message that belongs in every list of maya's. */
   const post = async (word) => {

@@ -82,11 +82,18 @@ const LATE_SOCKET = "WebSocket is closed before the connection is established";
 /** Chromium logs this warning when the web app finds out that its sound is blocked. */
 const BLOCKED_SOUND = "The AudioContext was not allowed to start";
 
-/** Starts recording the page's console errors, console warnings and uncaught exceptions. */
-export function complaints(page) {
+const is_missing_file = (message) => message.text().includes("status of 404") && message.location().url.includes("/files/");
+
+/**
+ * Starts recording the page's console errors, console warnings and uncaught exceptions. In a story that `removes_files`,
+ * a preview may be requested just too late.
+ */
+export function complaints(page, { removes_files = false } = {}) {
   const seen = [];
   page.on("console", (message) => {
-    const isExpected = [LATE_SOCKET, BLOCKED_SOUND].some((text) => message.text().includes(text));
+    const isExpected =
+      [LATE_SOCKET, BLOCKED_SOUND].some((text) => message.text().includes(text)) ||
+      (removes_files && is_missing_file(message));
     if (["error", "warning"].includes(message.type()) && !isExpected) seen.push(message.text());
   });
   page.on("pageerror", (error) => seen.push(String(error)));
