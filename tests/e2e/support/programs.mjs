@@ -50,6 +50,17 @@ export const run_chat = (words, env) =>
 const children = new Set();
 process.on("exit", () => children.forEach((child) => child.kill("SIGKILL")));
 
+/** Browsers and `fetch` block some ports, of which 10080 is the highest. */
+const FIRST_PORT = 10_081;
+const PORT_RANGES = 44;
+const PORTS_IN_RANGE = 500;
+
+const random_below = (count) => Math.floor(Math.random() * count);
+
+/** A port looks free until its program has bound it. So each worker has a range of its own, and hands it out in turn. */
+const port_range = Number(process.env.TEST_PARALLEL_INDEX ?? random_below(PORT_RANGES)) % PORT_RANGES;
+let port_number = random_below(PORTS_IN_RANGE);
+
 /**
  * Returns a free address for a program that will restart on it. The port is below the system's range of ephemeral
  * ports. Otherwise, while the program is stopped, a reconnecting client could get the same port as its source port, and
@@ -57,8 +68,7 @@ process.on("exit", () => children.forEach((child) => child.kill("SIGKILL")));
  */
 export async function lasting_address() {
   for (;;) {
-    // Browsers and `fetch` block some ports, of which 10080 is the highest.
-    const port = 10_081 + Math.floor(Math.random() * 22_000);
+    const port = FIRST_PORT + port_range * PORTS_IN_RANGE + (port_number++ % PORTS_IN_RANGE);
     const server = createServer();
     const is_free = await new Promise((resolve) => {
       server.once("error", () => resolve(false));
