@@ -1,6 +1,7 @@
 /** Opens the web app's connections at a bridge that answers, and passes bridges that have given no session. */
 import type { Effect } from "../machine/model/actionTypes";
 import { onFallbackToPolling, startDeadline, suspendDeadline } from "../machine/session/connection";
+import * as check from "../protocol/checks";
 import {
   findBridge,
   findFitterBridge,
@@ -11,9 +12,13 @@ import {
   type FoundBridge,
 } from "../transport/bridges";
 import type { ConnectionEvents, ServerConnection } from "../transport/connection";
-import { openWithFallback, type FallbackEvents } from "../transport/fallback";
+import { openWithFallback, type FallbackEvents, type LastSocket } from "../transport/fallback";
 import { PollingConnection } from "../transport/polling";
 import type { Chat } from "./runtime";
+import { loadObject, saveValue } from "./storage";
+
+/** Saved from a WebSocket that hangs until one works, so that the next visit on such a network polls early. */
+const SOCKET_HUNG = "socket-hung";
 
 let connected: Bridge = HOME;
 /** The bridges that have answered a race since the last session, and yet have failed. The latest is the last. */
@@ -35,7 +40,12 @@ export function connect(
   };
   const watched: FallbackEvents = {
     ...events,
+    opened() {
+      if (state.connection.transport === "ws") saveValue(SOCKET_HUNG, null);
+      events.opened();
+    },
     reached: () => run(startDeadline),
+    hung: () => saveValue(SOCKET_HUNG, "true"),
     fellBack: () => run(onFallbackToPolling),
     frame(frame) {
       if (frame.type === "session") [hasSession, suspects] = [true, []];
@@ -53,7 +63,7 @@ export function connect(
     setCurrentBridge(bridge);
     inner =
       transport === "ws"
-        ? openWithFallback(bridge, watched, state.connection.socketWorked)
+        ? openWithFallback(bridge, watched, lastSocket(state.connection.socketWorked))
         : new PollingConnection(bridge, watched);
   };
   const seek = async () => {
@@ -89,6 +99,11 @@ export function lookForBridge(
   const isCandidate = (bridge: Bridge) =>
     !avoid.includes(bridge) && (bridge !== connected || mayLeadElsewhere);
   return findFitterBridge(only === null ? [HOME, ...otherBridges()].filter(isCandidate) : [only], than);
+}
+
+function lastSocket(hasWorkedInTab: boolean): LastSocket {
+  if (hasWorkedInTab) return "worked";
+  return loadObject<boolean>(SOCKET_HUNG, check.boolean) === true ? "hung" : "unknown";
 }
 
 function suspect(bridge: Bridge): void {

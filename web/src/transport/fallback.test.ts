@@ -82,6 +82,34 @@ test.each([
   expect([signIns(), browser.socket.isClosed]).toEqual([{ socket: 0, polling: 1 }, true]);
 });
 
+test("a WebSocket that hangs is remembered", async () => {
+  answerHttpAfter(10);
+  await browser.open();
+  await browser.pass(1000);
+  expect(browser.saved("socket-hung")).toBe("true");
+});
+
+test("a WebSocket that is refused, as in an outage, is not remembered", async () => {
+  browser.network = "refusing";
+  await browser.open();
+  expect(browser.saved("socket-hung")).toBeNull();
+});
+
+test("after a visit with a hanging WebSocket, polling starts after 700 ms on the slowest network", async () => {
+  answerHttpAfter(4000);
+  await browser.open({ "socket-hung": "true" });
+  await browser.pass(700);
+  expect(signIns()).toEqual({ socket: 0, polling: 1 });
+  expect(browser.saved("socket-hung")).toBe("true");
+});
+
+test("on another network, a WebSocket is used again and the hanging one is forgotten", async () => {
+  browser.network = "up";
+  await browser.open({ "socket-hung": "true" });
+  await browser.pass(2000);
+  expect([signIns(), browser.saved("socket-hung")]).toEqual([{ socket: 1, polling: 0 }, null]);
+});
+
 test("a WebSocket that fails late makes the web app poll as soon as HTTP answers", async () => {
   answerHttpAfter(500);
   await browser.open();

@@ -2,7 +2,8 @@
  * Opens a WebSocket, and polls if the network blocks it. The choice precedes the sign-in, so the web app signs in once.
  *
  * A refused WebSocket fails at once, but one that hangs looks like one on a slow network. An HTTP request tells them
- * apart: the longer it takes, the longer the WebSocket may take.
+ * apart: the longer it takes, the longer the WebSocket may take. If the last WebSocket hung, polling does not wait
+ * for that request.
  */
 import { urlAt, type Bridge } from "./bridges";
 import type { ConnectionEvents, ServerConnection } from "./connection";
@@ -19,22 +20,27 @@ const EXTRA_ROUND_TRIPS = 2;
  */
 const WAIT_MS_MAX = 5500;
 
+/** What became of the last WebSocket. */
+export type LastSocket = "worked" | "hung" | "unknown";
+
 export interface FallbackEvents extends ConnectionEvents {
   /** Reports that the bridge answers over HTTP, while the WebSocket is still silent. */
   reached(): void;
+  /** Reports that the WebSocket has been silent for longer than a working one would be. */
+  hung(): void;
   /** Reports that the connection polls, before `opened`. */
   fellBack(): void;
 }
 
-/** `bridge` must have proved itself just now. If `expectsSocket` is true, the WebSocket gets the longest wait. */
+/** `bridge` must have proved itself just now. */
 export function openWithFallback(
   bridge: Bridge,
   events: FallbackEvents,
-  expectsSocket: boolean,
+  lastSocket: LastSocket,
 ): ServerConnection {
   const choice = new AbortController();
   let mayPoll = Promise.resolve(true);
-  let timer = setTimeout(() => (mayPoll = tryHttp()), HEAD_START_MS);
+  let timer = setTimeout(lastSocket === "hung" ? startPolling : () => (mayPoll = tryHttp()), HEAD_START_MS);
   let connection = openWebSocket(bridge, {
     ...events,
     opened() {
@@ -51,9 +57,14 @@ export function openWithFallback(
   async function tryHttp(): Promise<boolean> {
     const waitMs = await measureWaitMs(bridge, choice.signal);
     if (waitMs === null || choice.signal.aborted) return false;
-    timer = setTimeout(startPolling, expectsSocket ? WAIT_MS_MAX : waitMs);
+    timer = setTimeout(giveUpSocket, lastSocket === "worked" ? WAIT_MS_MAX : waitMs);
     events.reached();
     return true;
+  }
+
+  function giveUpSocket(): void {
+    events.hung();
+    startPolling();
   }
 
   function startPolling(): void {
