@@ -15,6 +15,7 @@ mod pins;
 mod reaction_changes;
 pub(super) mod reader;
 pub(super) mod reader_pool;
+mod reader_threads;
 pub(super) mod room_index;
 mod room_logs;
 pub(super) mod slow_reader_replay;

@@ -12,6 +12,7 @@ use tokio::sync::Semaphore;
 
 use super::background::{ReadPlaces, is_in_background};
 use super::reader::Reader;
+use super::reader_threads::ReaderThreads;
 use crate::store::disk::damage::Damage;
 use crate::store::error::StoreError;
 use crate::store::tables::schema;
@@ -27,6 +28,7 @@ pub(crate) struct ReaderPool {
     path: PathBuf,
     permits: Arc<Semaphore>,
     background_places: ReadPlaces,
+    threads: ReaderThreads,
     idle: Mutex<Vec<Reader>>,
     damage: Arc<Damage>,
 }
@@ -37,12 +39,13 @@ impl ReaderPool {
             path: path.to_owned(),
             permits: Arc::new(Semaphore::new(READERS_MAX)),
             background_places: ReadPlaces::new(READERS_MAX),
+            threads: ReaderThreads::default(),
             idle: Mutex::new(Vec::new()),
             damage,
         }
     }
 
-    /// Runs `work` on a snapshot of the log, on a thread for blocking work.
+    /// Runs `work` on a snapshot of the log, on a thread of the pool.
     pub(in crate::store) async fn read<T: Send + 'static>(
         self: &Arc<ReaderPool>,
         work: impl FnOnce(&Reader) -> Result<T, StoreError> + Send + 'static,
@@ -63,10 +66,8 @@ impl ReaderPool {
         #[cfg(test)]
         let work = crate::store::work_meter::measured(&self.path, work);
         let pool = self.clone();
-        let read = tokio::task::spawn_blocking(move || {
-            let _permits = (permit, place);
-            pool.run(work)
-        });
+        let read = self.threads.run((permit, place), move || pool.run(work));
+        let read = read.map_err(|error| StoreError::Unavailable(format!("no thread: {error}")))?;
         let ended = |_| StoreError::Unavailable("a read ended without an answer".to_owned());
         read.await.map_err(ended)?
     }
