@@ -67,16 +67,16 @@ fn check_app(
     rule: &Rule<'_>,
     find: impl Fn(&RoomRef) -> Option<RoomName>,
 ) -> Result<(), Refusal> {
-    match rule.right {
-        Right::AppSends => {}
-        Right::AppReads if read => {}
+    let verb = match rule.right {
+        Right::AppSends => "send to",
+        Right::AppReads if read => "read",
         Right::AppReads => return Err(forbidden("this app may send, but not read".to_owned())),
         _ => {
             return Err(forbidden(
                 "an app may only send to its rooms and read them".to_owned(),
             ));
         }
-    }
+    };
     let room = match rule.room.room() {
         // `room_access` keeps the app's other rooms out of the answer.
         None => return Ok(()),
@@ -91,7 +91,7 @@ fn check_app(
         // the request's handler can return the more specific error.
         (None, RoomRef::Room(name)) if is_named(name) => Ok(()),
         _ => Err(forbidden(format!(
-            "this app may not send to {room}; its creator can add the room with `chat app rooms`"
+            "this app may not {verb} {room}; its creator can add the room with `chat app rooms`"
         ))),
     }
 }

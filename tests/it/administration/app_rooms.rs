@@ -120,3 +120,21 @@ async fn across_a_partition_an_addition_undoes_neither_a_removal_nor_a_new_token
         "bad_token"
     );
 }
+
+#[tokio::test]
+async fn a_bot_is_told_what_it_may_not_do_in_another_room() {
+    let mut team = Team::start().await;
+    let token = apply(&mut team.bob, new_app("robot", "bot", &["ops"])).await;
+    let mut robot = with_token(team.node.node.listen, &token).await;
+    for (request, refused) in [
+        (json!({"type": "history", "room": "design"}), "may not read"),
+        (
+            json!({"type": "send", "room": "design", "text": "deployed"}),
+            "may not send",
+        ),
+    ] {
+        let answer = robot.request(request).await;
+        let message = answer["message"].as_str().unwrap();
+        assert!(message.contains(refused), "{answer}");
+    }
+}
