@@ -1,17 +1,16 @@
 // @ts-check
-// Clients come and go for an hour. The memory of the node and of the bridge has to level off.
-
-import { setTimeout as sleep } from "node:timers/promises";
+// Clients come and go, six in each second of a working day, which is played without pauses. The memory of the node and
+// of the bridge has to level off.
 
 import { open_script } from "../clients/script.mjs";
 import { on_stage } from "../stage.mjs";
 import { MIB } from "../table.mjs";
 import { MONITOR, range } from "../team.mjs";
 import { Random, word } from "../texts.mjs";
-import { now_s, own_memory_bytes } from "../usage.mjs";
+import { own_memory_bytes } from "../usage.mjs";
 
-/** The memory is read after so many minutes. */
-const READINGS = [0, 1, 2, 5, 10, 20, 30, 40, 50, 60];
+/** The memory is read after the work of so many minutes. */
+const READINGS = [0, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480];
 const SCRIPTS_PER_SECOND = 5;
 
 /** @param {import("../stage.mjs").Subject} subject */
@@ -21,7 +20,6 @@ export function churn(subject) {
     await people.arrive();
     const random = new Random(0);
     const { token } = subject.history.accounts[MONITOR];
-    const began_s = now_s();
     /** @type {import("../table.mjs").Figures} */
     const figures = {};
     let second = 0;
@@ -29,7 +27,6 @@ export function churn(subject) {
       for (; second < 60 * minutes; second++) {
         const client = people.clients[second % people.clients.length];
         await Promise.all([come_back(client, random), run_scripts(node.address, token)]);
-        await sleep(Math.max(0, 1000 * (began_s + second + 1 - now_s())));
       }
       const [of_node, of_bridge] = [node, bridge].map((program) => own_memory_bytes(program) / MIB);
       console.error(`after ${minutes} min: ${of_node.toFixed(1)} and ${of_bridge.toFixed(1)} MiB`);
