@@ -1,5 +1,5 @@
 // @ts-check
-// Clients come and go, six in each second of a working day, which is played without pauses. The memory of the node and
+// Clients come and go, six in each second of twelve hours, which are played without pauses. The memory of the node and
 // of the bridge has to level off.
 
 import { open_script } from "../clients/script.mjs";
@@ -9,9 +9,10 @@ import { MONITOR, range } from "../team.mjs";
 import { Random, word } from "../texts.mjs";
 import { own_memory_bytes } from "../usage.mjs";
 
-/** The memory is read after the work of so many minutes. */
-const READINGS = [0, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480];
-const SCRIPTS_PER_SECOND = 5;
+/** The memory is read after the work of so many hours. */
+const READINGS = range(13);
+/** What the scripts of each second ask. Only one counts, because the unread messages pile up. */
+const SCRIPTS = ["unread", "ping", "ping", "ping", "ping"];
 
 /** @param {import("../stage.mjs").Subject} subject */
 export function churn(subject) {
@@ -23,15 +24,15 @@ export function churn(subject) {
     /** @type {import("../table.mjs").Figures} */
     const figures = {};
     let second = 0;
-    for (const minutes of READINGS) {
-      for (; second < 60 * minutes; second++) {
+    for (const hours of READINGS) {
+      for (; second < 3600 * hours; second++) {
         const client = people.clients[second % people.clients.length];
         await Promise.all([come_back(client, random), run_scripts(node.address, token)]);
       }
       const [of_node, of_bridge] = [node, bridge].map((program) => own_memory_bytes(program) / MIB);
-      console.error(`after ${minutes} min: ${of_node.toFixed(1)} and ${of_bridge.toFixed(1)} MiB`);
-      figures[`the node after ${minutes} min, MiB`] = of_node;
-      figures[`the bridge after ${minutes} min, MiB`] = of_bridge;
+      console.error(`after ${hours} h: ${of_node.toFixed(1)} and ${of_bridge.toFixed(1)} MiB`);
+      figures[`the node after ${hours} h, MiB`] = of_node;
+      figures[`the bridge after ${hours} h, MiB`] = of_bridge;
     }
     return figures;
   });
@@ -53,10 +54,10 @@ async function come_back(client, random) {
  * @param {string} token
  */
 function run_scripts(address, token) {
-  const run = async () => {
+  const run = async (/** @type {string} */ type) => {
     const script = await open_script(address, { token });
-    await script.ask({ type: "unread" });
+    await script.ask({ type });
     script.close();
   };
-  return Promise.all(range(SCRIPTS_PER_SECOND).map(run));
+  return Promise.all(SCRIPTS.map(run));
 }
