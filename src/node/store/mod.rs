@@ -356,7 +356,7 @@ impl Store {
         }
     }
 
-    /// Runs `work` on a snapshot of the log, on a thread for blocking work.
+    /// Runs `work` on a snapshot of the log, on one of the readers' threads.
     ///
     /// # Errors
     /// The errors of `work`; `Unavailable`, `Damaged`, `Closed`.
