@@ -48,7 +48,10 @@ export function connect(
     hung: () => saveValue(SOCKET_HUNG, "true"),
     fellBack: () => run(onFallbackToPolling),
     frame(frame) {
-      if (frame.type === "session") [hasSession, suspects] = [true, []];
+      if (frame.type === "session") {
+        hasSession = true;
+        forgetSuspects();
+      }
       events.frame(frame);
     },
     closed() {
@@ -104,6 +107,10 @@ export function lookForBridge(
 function lastSocket(hasWorkedInTab: boolean): LastSocket {
   if (hasWorkedInTab) return "worked";
   return loadObject<boolean>(SOCKET_HUNG, check.boolean) === true ? "hung" : "unknown";
+}
+
+export function forgetSuspects(): void {
+  suspects = [];
 }
 
 function suspect(bridge: Bridge): void {

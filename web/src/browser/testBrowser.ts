@@ -10,6 +10,7 @@ import { TestNode } from "../machine/testNode";
 import type { ClientFrame, ServerFrame, WireMessage } from "../protocol/frames";
 import { DEFAULT_LIMITS } from "../protocol/limits";
 import { HOME, learnBridges, setCurrentBridge } from "../transport/bridges";
+import { forgetSuspects } from "./connect";
 import type { Chat } from "./runtime";
 import { saveValue } from "./storage";
 
@@ -75,6 +76,7 @@ export class TestBrowser {
       await this.pass();
       this.listBridges();
       setCurrentBridge(HOME);
+      forgetSuspects();
       heldLocks.clear();
       vi.useRealTimers();
       vi.restoreAllMocks();
