@@ -11,13 +11,13 @@ use tokio::sync::oneshot;
 
 type Job = Box<dyn FnOnce() + Send>;
 
-/// The thread ends when this is dropped.
+/// The thread ends when this is dropped. Only an idle one gets a job, so sending never blocks.
 #[derive(Clone, Debug)]
-struct Thread(mpsc::Sender<Job>);
+struct Thread(mpsc::SyncSender<Job>);
 
 impl Thread {
     fn start() -> io::Result<Thread> {
-        let (jobs, waiting) = mpsc::channel::<Job>();
+        let (jobs, waiting) = mpsc::sync_channel::<Job>(1);
         std::thread::Builder::new()
             .name("store-reader".to_owned())
             .spawn(move || waiting.into_iter().for_each(|job| job()))?;
