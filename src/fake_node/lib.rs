@@ -64,6 +64,7 @@ const REQUESTS: &[(&str, &str, Handler)] = &[
     ("react", "room nonce after id emoji on", FakeNode::write),
     ("topic", "room nonce after topic", FakeNode::write),
     ("history", "room limit before after since id", FakeNode::history),
+    ("linked_message", "id", FakeNode::linked_message),
     ("threads", "room ids", FakeNode::threads),
     ("pins", "room", FakeNode::pins),
     ("offline_copy", "rooms have since threads", FakeNode::offline_copy),

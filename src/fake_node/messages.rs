@@ -132,6 +132,14 @@ impl FakeNode {
         json!({"type": "history", "room": name, "with": other, "messages": messages, "more": more, "since": since})
     }
 
+    pub(super) fn linked_message(&mut self, request: &Value) -> Value {
+        let id: MessageId = field(request, "id");
+        match self.rooms.values().find_map(|room| room.message(&id)) {
+            Some(message) => json!({"type": "linked_message", "message": message}),
+            None => error("no_such_message"),
+        }
+    }
+
     pub(super) fn threads(&mut self, request: &Value) -> Value {
         let name = self.label(request);
         let ids = field::<Vec<MessageId>>(request, "ids");

@@ -397,6 +397,20 @@ proptest! {
 }
 
 #[test]
+fn an_edit_without_a_connection_takes_effect_after_the_reconnect() {
+    let mut world = Simulation::new();
+    world.settle();
+    world.apply(&Step::Type("text N"));
+    world.settle();
+    world.apply(&Step::Disconnect);
+    world.apply(&Step::Deliver(Queue::Events));
+    world.apply(&Step::Type("/edit text N"));
+    assert!(!world.alice.state.outbox.entries.is_empty());
+    world.settle();
+    world.check_expected();
+}
+
+#[test]
 fn a_room_left_before_its_join_response_arrives_stays_left() {
     let mut world = Simulation::new();
     // The node has answered the `join`. The answer has reached the client's connection, but not yet the interface,
