@@ -11,14 +11,16 @@ import { own_memory_bytes } from "../usage.mjs";
 
 /** The memory is read after the work of so many hours. */
 const READINGS = range(13);
-/** What the scripts of each second ask. Only one counts, because the unread messages pile up. */
-const SCRIPTS = ["unread", "ping", "ping", "ping", "ping"];
+const SCRIPTS_PER_SECOND = 5;
 
 /** @param {import("../stage.mjs").Subject} subject */
 export function churn(subject) {
   return on_stage(subject, async ({ node, bridge, crowd }) => {
     const people = crowd({ terminal_share: 0.2 });
     await people.arrive();
+    // All write in one room, and read it. Otherwise the unread messages would pile up, and each hour take longer.
+    people.show();
+    for (const client of people.clients) client.open_room("lobby");
     const random = new Random(0);
     const { token } = subject.history.accounts[MONITOR];
     /** @type {import("../table.mjs").Figures} */
@@ -54,10 +56,10 @@ async function come_back(client, random) {
  * @param {string} token
  */
 function run_scripts(address, token) {
-  const run = async (/** @type {string} */ type) => {
+  const run = async () => {
     const script = await open_script(address, { token });
-    await script.ask({ type });
+    await script.ask({ type: "unread" });
     script.close();
   };
-  return Promise.all(SCRIPTS.map(run));
+  return Promise.all(range(SCRIPTS_PER_SECOND).map(run));
 }
