@@ -3,19 +3,25 @@
 // of the bridge has to level off.
 
 import { open_script } from "../clients/script.mjs";
+import { has_indexed } from "../history.mjs";
 import { on_stage } from "../stage.mjs";
 import { MIB } from "../table.mjs";
 import { MONITOR, range } from "../team.mjs";
-import { Random, word } from "../texts.mjs";
-import { own_memory_bytes } from "../usage.mjs";
+import { message_text, Random, word } from "../texts.mjs";
+import { now_s, own_memory_bytes } from "../usage.mjs";
 
 /** The memory is read after the work of so many hours. */
 const READINGS = range(13);
 const SCRIPTS_PER_SECOND = 5;
+/** Together they write more than the caches of the database and of the search index hold. */
+const FILLERS = 20;
+const MESSAGES_PER_FILLER = 5000;
+const INDEXING_MAX_S = 300;
 
 /** @param {import("../stage.mjs").Subject} subject */
 export function churn(subject) {
   return on_stage(subject, async ({ node, bridge, crowd }) => {
+    await fill_caches(node, subject.history.accounts[MONITOR]);
     const people = crowd({ terminal_share: 0.2 });
     await people.arrive();
     // All write in one room, and read it. Otherwise the unread messages would pile up, and each hour take longer.
@@ -38,6 +44,27 @@ export function churn(subject) {
     }
     return figures;
   });
+}
+
+/**
+ * The clients' own messages would take days to fill the writers' caches, and that growth would look like a leak.
+ *
+ * @param {import("../servers.mjs").Node} node
+ * @param {import("../history.mjs").Account} monitor
+ */
+async function fill_caches(node, monitor) {
+  const fill = async (/** @type {number} */ number) => {
+    const room = `filling${number}`;
+    const random = new Random(number);
+    const script = await open_script(node.address, { name: `filler${number}` });
+    await script.ask({ type: "join", room, limit: 0 });
+    for (const _ of range(MESSAGES_PER_FILLER))
+      await script.ask({ type: "send", room, text: message_text(random, ["nobody"]) });
+    script.close();
+  };
+  await Promise.all(range(FILLERS).map(fill));
+  if (!(await has_indexed(node, monitor, now_s() + INDEXING_MAX_S)))
+    throw new Error(`the node is still indexing after ${INDEXING_MAX_S} s`);
 }
 
 /**
