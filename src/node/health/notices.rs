@@ -66,6 +66,13 @@ impl Notices {
         for alarm in health.alarms.iter().filter(|alarm| is_for_owners(alarm)) {
             alarms.entry(alarm.key()).or_insert(alarm);
         }
+        // A node that is cut off knows nothing about the others, and must not call them down. That time does not count
+        // afterwards either, because its links come back one by one.
+        if alarms.keys().any(|(kind, _)| *kind == AlarmKind::Isolated) {
+            alarms.retain(|(kind, _), _| {
+                !matches!(kind, AlarmKind::NodeDown | AlarmKind::BridgeDown)
+            });
+        }
         self.follow(&alarms, health);
         let delay = delay?;
         // The share of its wait that each has behind it. One message takes along all that are half way there, such as
@@ -76,12 +83,8 @@ impl Notices {
             is_due |= passed >= needed + delay;
             passed >= needed / 2
         };
-        // A node that is cut off knows nothing about the others, and must not call them down.
-        let is_cut_off = alarms.keys().any(|(kind, _)| *kind == AlarmKind::Isolated);
         for (key, alarm) in &alarms {
-            let is_guess =
-                is_cut_off && matches!(key.0, AlarmKind::NodeDown | AlarmKind::BridgeDown);
-            if !is_guess && !self.is_open(key) && takes(self.episodes[key].lasted, self.minute) {
+            if !self.is_open(key) && takes(self.episodes[key].lasted, self.minute) {
                 notice
                     .begun
                     .push(((*alarm).clone(), self.beginning(alarm, now)));

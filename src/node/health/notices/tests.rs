@@ -21,6 +21,19 @@ fn down(name: &str) -> Alarm {
     Alarm::new(AlarmKind::NodeDown, "down").at(name)
 }
 
+fn cut_off() -> [Alarm; 3] {
+    let isolated = Alarm::new(AlarmKind::Isolated, "cut off").at("a");
+    [isolated, down("b"), down("c")]
+}
+
+fn unheard(name: &str) -> NodeStatus {
+    NodeStatus {
+        name: name.to_owned(),
+        state: Presence::Down,
+        ..NodeStatus::default()
+    }
+}
+
 impl Cluster {
     fn new() -> Cluster {
         let mut nodes: Vec<Notices> = (0..3).map(|_| Notices::default()).collect();
@@ -105,11 +118,33 @@ fn an_alarm_that_flaps_for_two_days_is_told_but_not_again_and_again() {
 fn a_full_disk_is_not_over_because_its_node_has_died() {
     let mut cluster = Cluster::new();
     cluster.run(100, &[Alarm::new(AlarmKind::CannotStore, "full").at("b")]);
-    cluster.health.nodes = vec![NodeStatus {
-        name: "b".to_owned(),
-        state: Presence::Down,
-        ..NodeStatus::default()
-    }];
+    cluster.health.nodes = vec![unheard("b")];
     cluster.run(3600, &[down("b")]);
     assert!(cluster.messages.iter().all(|(_, _, ended)| *ended == 0));
+}
+
+#[test]
+fn a_node_that_was_cut_off_calls_nobody_down_while_its_links_come_back() {
+    let mut cluster = Cluster::new();
+    cluster.run(110, &cut_off());
+    cluster.run(5, &[down("c")]);
+    cluster.run(3600, &[]);
+    assert_eq!(cluster.messages, [(61, 1, 0), (170, 0, 1)]);
+}
+
+#[test]
+fn a_node_that_was_cut_off_tells_of_a_dead_one_a_minute_after_its_return() {
+    let mut cluster = Cluster::new();
+    cluster.run(300, &cut_off());
+    cluster.run(3600, &[down("c")]);
+    assert_eq!(cluster.messages, [(61, 1, 0), (360, 1, 1)]);
+}
+
+#[test]
+fn a_dead_node_is_not_back_because_this_one_is_cut_off() {
+    let mut cluster = Cluster::new();
+    cluster.health.nodes = vec![unheard("c")];
+    cluster.run(100, &[down("c")]);
+    cluster.run(3600, &cut_off());
+    assert_eq!(cluster.messages, [(61, 1, 0), (161, 1, 0)]);
 }
