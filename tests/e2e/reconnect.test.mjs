@@ -30,6 +30,8 @@ test("an idle web app asks nothing, lists a new room by itself, and asks for its
   await until("the web app has its list again", () => types().includes("browse_rooms"), 45_000);
   const first = types().lastIndexOf("user_join") + 1;
   assert.deepEqual([frames.sent[first].room, types()[first + 1]], ["idle", "unread"]);
+  // This request follows a sign-in by up to four seconds.
+  await until("the web app checks its offline copy", () => types().includes("offline_copy"), 45_000);
 
   const bea = await chat.writer("bea", "brand-new");
   on_end(bea.close);
