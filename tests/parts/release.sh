@@ -3,7 +3,13 @@ parts=(self-tests simulation platforms workflows ntfy monitors bots mcp traefik 
 [[ ${*:---anew} == --anew ]] || fail "usage: ./test release [--anew]"
 
 # A result holds only for the sources that it was run with, also those that are not committed.
-sources=$({ git rev-parse 'HEAD^{tree}'; git diff HEAD; git ls-files -z --others --exclude-standard | xargs -0r sha256sum; } | sha256sum)
+# No part reads the developers' guides, so they can take the figures of this run.
+files=(-- ':!docs/dev')
+sources=$({
+  git ls-files --stage "${files[@]}"
+  git diff "${files[@]}"
+  git ls-files -z --others --exclude-standard "${files[@]}" | xargs -0r sha256sum
+} | sha256sum)
 passed=$target/release-checks/${sources:0:16}
 [ $# -eq 0 ] || rm -rf "$passed"
 mkdir -p "$passed"
