@@ -1,5 +1,5 @@
 # the parts that `all` leaves out, for some hours; a failure does not stop the others, and the next run goes on with those that have not passed, unless it has `--anew` (as root)
-parts=(self-tests simulation platforms workflows ntfy monitors bots mcp traefik export previous drill package fuzz) summary=()
+parts=(package previous self-tests simulation fuzz drill platforms workflows ntfy monitors bots mcp traefik export) summary=()
 [[ ${*:---anew} == --anew ]] || fail "usage: ./test release [--anew]"
 
 # A result holds only for the sources that it was run with, also those that are not committed.
