@@ -52,7 +52,7 @@ for processor in x86_64 aarch64; do
   start_chat
   "${chat[@]}" tail --name bob --room lobby --node "$web_url" | grep "written on $processor" >/dev/null ||
     fail "the message is gone after a restart"
-  "${chat[@]}" invite >/dev/null || fail "nobody can be invited"
+  "${chat[@]}" invitation create >/dev/null || fail "nobody can be invited"
   stop_chat
   echo "  $processor: it serves the web app, and keeps its messages"
 done
