@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 
 import { prevent_polling, room_is_open } from "./browser.mjs";
+import { until } from "./programs.mjs";
 import { DESKTOP, room_link } from "./team.mjs";
 import { terminals } from "./tmux.mjs";
 
@@ -84,9 +85,14 @@ export async function real_page(browser, { bridge, account, rooms, record }) {
   };
 }
 
-/** Makes a first visit, from which the client knows the account's rooms. */
+/** Makes a first visit, from which the client knows the account's rooms, and the node its time zone. */
 export async function real_terminal({ servers, node, account, rooms, record }) {
-  const on_line = (line) => record(JSON.parse(line));
+  let has_sent_zone = false;
+  const on_line = (line) => {
+    const request = JSON.parse(line);
+    has_sent_zone ||= request.type === "notify" && "zone" in request;
+    record(request);
+  };
   const proxy = await cuttable_proxy(node.address, (input) =>
     createInterface({ input })
       .on("line", on_line)
@@ -108,6 +114,7 @@ export async function real_terminal({ servers, node, account, rooms, record }) {
     return opened;
   };
   let window = await start(...rooms.flatMap((room) => ["--room", room]));
+  await until("the client has sent its time zone", () => has_sent_zone);
   await window.settled();
   window.press("C-q");
   await window.shows("[ended 0]");
