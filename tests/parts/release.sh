@@ -1,5 +1,6 @@
 # the parts that `all` leaves out, for some hours; a failure does not stop the others, and the next run goes on with those that have not passed, unless it has `--anew` (as root)
-parts=(package previous self-tests simulation fuzz drill platforms workflows ntfy monitors bots mcp traefik export) summary=()
+# A fix repeats all parts, so those that search for new faults come first, and the long builds of the packages last.
+parts=(simulation fuzz drill self-tests previous platforms workflows ntfy monitors bots mcp traefik export package) summary=()
 [[ ${*:---anew} == --anew ]] || fail "usage: ./test release [--anew]"
 
 # A result holds only for the sources that it was run with, also those that are not committed.
