@@ -21,9 +21,10 @@ fn down(name: &str) -> Alarm {
     Alarm::new(AlarmKind::NodeDown, "down").at(name)
 }
 
-fn cut_off() -> [Alarm; 3] {
+fn cut_off() -> [Alarm; 4] {
     let isolated = Alarm::new(AlarmKind::Isolated, "cut off").at("a");
-    [isolated, down("b"), down("c")]
+    let bridge = Alarm::new(AlarmKind::BridgeDown, "down").at("b:443");
+    [isolated, down("b"), down("c"), bridge]
 }
 
 fn unheard(name: &str) -> NodeStatus {
